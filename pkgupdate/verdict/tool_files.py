@@ -2,6 +2,7 @@
 
 import re
 from fnmatch import fnmatchcase
+from functools import cache
 from typing import Final
 
 from pkgupdate import profiles
@@ -23,5 +24,9 @@ def steered_by(path: str) -> str:
 
 def _matches(path: str, pattern: str) -> bool:
     """Compiling all patterns would take longer than the rest of a verdict."""
-    start = re.split(r"[*?\[]", pattern)[0]
-    return path.startswith(start) and fnmatchcase(path, pattern)
+    return path.startswith(_fixed_start(pattern)) and fnmatchcase(path, pattern)
+
+
+@cache
+def _fixed_start(pattern: str) -> str:
+    return re.split(r"[*?\[]", pattern)[0]

@@ -124,8 +124,8 @@ def _held_images(update: ImageUpdate) -> list[HeldImage]:
     held: list[HeldImage] = []
     builds = update.builds
     bases_change = _bases_change_images(builds.comparisons if builds else None)
+    readers = tree_reader(update.before), tree_reader(update.after)
     for merged in update.packages:
-        readers = tree_reader(update.before), tree_reader(update.after)
         merged = merged._replace(numbers=locked_numbers(*readers, merged.directory))
         scan = merged.scan()
         # A replacement may take a version from any file.

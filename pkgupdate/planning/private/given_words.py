@@ -72,7 +72,7 @@ def _words_of_earlier_render(plan: Plan, snapshot: Snapshot) -> frozenset[str]:
     old, new = snapshot.original, snapshot.upstream
     new_texts = [file_text(read_file_state(new, path)) for path in new.entries]
     old_texts = [file_text(read_file_state(old, change.path)) for change in plan.changes]
-    return _words_beyond("\n".join(old_texts), new_texts)
+    return _words_beyond(["\n".join(old_texts)], new_texts)
 
 
 def _words_of_fork(known: Iterable[str], plan: Plan, log: MergeLog) -> frozenset[str]:
@@ -93,7 +93,7 @@ def _words_of_fork(known: Iterable[str], plan: Plan, log: MergeLog) -> frozenset
             if name == CHART_FILE:
                 published += _CHART_NAME.findall(own)
             elif name != VALUES_FILE and own not in versions and not is_supporting_file(path):
-                words |= _words_beyond(own, versions)
+                words |= _words_beyond([own], versions)
     return unpublished(words, published)
 
 
@@ -113,9 +113,9 @@ def _words_of_edits(plan: Plan, log: MergeLog) -> frozenset[str]:
         versions = _upstream_texts(log, [change.path])
         published += [change.path, *versions]
         is_any_moved |= not any(versions)
-        for text in map(file_text, (change.before, change.after)):
-            if text not in versions:
-                words |= _words_beyond(text, versions)
+        texts = map(file_text, (change.before, change.after))
+        if edited := [text for text in texts if text not in versions]:
+            words |= _words_beyond(edited, versions)
     left = unpublished(words, published)
     if left and is_any_moved:
         return unpublished(left, _upstream_texts(log, _changed_by_upstream(log)))
@@ -148,11 +148,11 @@ def _all_upstream_texts(log: MergeLog) -> Iterator[str]:
             yield from _upstream_texts(log, [path_in(directory, path)])
 
 
-def _words_beyond(text: str, published: list[str]) -> frozenset[str]:
+def _words_beyond(texts: list[str], published: list[str]) -> frozenset[str]:
     """Each step is slower than the one before, and gets only what that has left."""
     published = list(map(without_crds, published))
     known_lines = {line for other in published for line in other.split("\n")}
-    lines = set(without_crds(text).split("\n")) - known_lines
+    lines = {line for text in texts for line in without_crds(text).split("\n")} - known_lines
     if not lines:
         return frozenset()
     known_words = set("\n".join(published).split())
