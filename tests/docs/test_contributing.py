@@ -1,4 +1,4 @@
-"""The code on the architecture page works as written."""
+"""The code in CONTRIBUTING.md works as written."""
 
 import re
 from pathlib import Path
@@ -7,11 +7,11 @@ from pkgupdate import merge_package
 from pkgupdate.merge.warnings import HINTS
 from pkgupdate.package.checks import lifecycle, registry
 
-PAGE = Path(__file__).parents[2] / "docs" / "architecture.md"
+PAGE = Path(__file__).parents[2] / "CONTRIBUTING.md"
 
 
 def test_example_check_produces_its_warning(monkeypatch):
-    section = PAGE.read_text().partition("## Add a check")[2].partition("\n## ")[0]
+    section = PAGE.read_text().partition("### Add a check")[2].partition("\n### ")[0]
     function, row = re.findall(r"(?s)```text\n(.*?)```", section)
     names = dict(vars(lifecycle))
     exec(function, names)
