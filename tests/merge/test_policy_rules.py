@@ -3,7 +3,7 @@
 from pathlib import Path
 
 import pytest
-from hypothesis import Phase, given, settings
+from hypothesis import Phase, example, given, settings
 from hypothesis import strategies as st
 
 from pkgupdate import merge_yaml
@@ -138,9 +138,10 @@ def test_shorthands_and_rules_give_the_same_result(
 @pytest.mark.integration
 @FAST
 @given(THREE, st.sampled_from([OnConflict.UPSTREAM, OnConflict.LOCAL]))
+@example(("a: [{name: q}]\n", "a: []\n", "a: [null, {b: x}]\n"), OnConflict.UPSTREAM)
 def test_on_conflict_is_shorthand_for_a_rule(three: tuple[str, str, str], who: OnConflict) -> None:
     def collides(asked: Asked) -> bool:
-        return asked.rule in ("edit-edit", "delete-edit", "edit-delete")
+        return asked.rule in ("edit-edit", "delete-edit", "edit-delete", "list-replaced")
 
     long = Policy(rules=(PolicyRule("r", collides, Then(who.value)),))
     assert merge(*three, long).data == merge(*three, on_conflict=who).data
