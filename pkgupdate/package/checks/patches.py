@@ -23,6 +23,11 @@ class Patch(NamedTuple):
     document: Manifest
     target: Any
 
+    @property
+    def effective_target(self) -> Any:
+        """A strategic merge patch without a `target` names its own."""
+        return self.target or {"kind": self.document.kind, "name": self.document.name}
+
 
 def find_patches(index: ReferenceIndex) -> Iterator[Patch]:
     """Yield each patch, inline or in a file."""
@@ -64,16 +69,15 @@ def _local_only_patches(ctx: CheckContext) -> Iterator[Patch]:
 
 def patches_without_target(ctx: CheckContext) -> Iterator[Finding]:
     """Report local patches whose target the update removes or renames."""
-    for document, target in _local_only_patches(ctx):
-        # A strategic merge patch without a `target` names its own.
-        target = target or {"kind": document.kind, "name": document.name}
+    for patch in _local_only_patches(ctx):
+        target = patch.effective_target
         removed = [old for old in ctx.changed_resources.removed if _target_selects(target, old)]
         if not removed or is_patch(removed[0], ctx.local):
             continue
         remaining = (m for m in ctx.result.manifests if m.name and _target_selects(target, m))
         if all(is_patch(manifest, ctx.result) for manifest in remaining):
             message = f"the patch targets {removed[0].kind} `{removed[0].name}`, which is removed"
-            yield Finding(Place(document.file), message)
+            yield Finding(Place(patch.document.file), message)
 
 
 def dangling_replica_overrides(ctx: CheckContext) -> Iterator[Finding]:
