@@ -8,7 +8,11 @@ from pkgupdate import profiles
 from pkgupdate.field_paths import pointer_path
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomization_index
-from pkgupdate.package.model.kustomization import kustomizations_in
+from pkgupdate.package.model.kustomization import (
+    Kustomization,
+    included_documents,
+    kustomizations_in,
+)
 from pkgupdate.package.model.local_config import says_local_config
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.package.model.patches import is_patch
@@ -32,15 +36,32 @@ class Patch(NamedTuple):
 def find_patches(index: ReferenceIndex) -> Iterator[Patch]:
     """Yield each patch, inline or in a file."""
     for kustomization in kustomizations_in(index, "patches"):
-        for entry in kustomization.patches():
-            if entry.text:
-                documents = split_manifests(kustomization.path, entry.text)
-            elif entry.path in index.paths:
-                documents = split_manifests(entry.path, index.text(entry.path))
-            else:
-                continue
-            for document in documents:
-                yield Patch(document, entry.target)
+        yield from _patches_of(kustomization, index)
+
+
+def patches_applied_to(manifest: Manifest, index: ReferenceIndex) -> Iterator[Patch]:
+    """Yield the patches that name a resource, in the kustomizations that are built with it."""
+    built_with: set[str] = set()
+    for root in index.kustomization_files:
+        files = {document.file for document, _ in included_documents(index, [root])}
+        if manifest.file in files:
+            built_with |= files
+    for kustomization in kustomizations_in(index, "patches"):
+        if kustomization.path in built_with:
+            patches = _patches_of(kustomization, index)
+            yield from (p for p in patches if _target_selects(p.effective_target, manifest))
+
+
+def _patches_of(kustomization: Kustomization, index: ReferenceIndex) -> Iterator[Patch]:
+    for entry in kustomization.patches():
+        if entry.text:
+            documents = split_manifests(kustomization.path, entry.text)
+        elif entry.path in index.paths:
+            documents = split_manifests(entry.path, index.text(entry.path))
+        else:
+            continue
+        for document in documents:
+            yield Patch(document, entry.target)
 
 
 def _target_selects(target: Any, manifest: Manifest) -> bool:

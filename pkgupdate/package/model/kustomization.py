@@ -188,6 +188,15 @@ def included_resources(
     index: ReferenceIndex, roots: Iterable[str]
 ) -> Iterator[tuple[Manifest, dict[str, str]]]:
     """Yield the resources that files or folders include, with the selector labels that they get."""
+    for document, labels in included_documents(index, roots):
+        if not is_kustomization(document.file):
+            yield document, labels
+
+
+def included_documents(
+    index: ReferenceIndex, roots: Iterable[str]
+) -> Iterator[tuple[Manifest, dict[str, str]]]:
+    """Like `included_resources`, with the kustomizations on the way."""
     pending: list[tuple[str, dict[str, str]]] = [(root, {}) for root in roots]
     seen = set()
     while pending:
@@ -197,8 +206,8 @@ def included_resources(
             continue
         seen.add(path)
         for document in index.documents(path):
+            yield document, outer_labels
             if not is_kustomization(path):
-                yield document, outer_labels
                 continue
             kustomization = Kustomization(path, document.data)
             labels = kustomization.selector_labels | outer_labels
