@@ -18,6 +18,7 @@ from pkgupdate.kptfile.kptfile import Kptfile
 from pkgupdate.krm.item_package import ItemPackage
 from pkgupdate.krm.kpt_layout import (
     FetchedText,
+    OuterComments,
     RestoredItem,
     differs_only_in_layout,
     restore_comments,
@@ -131,7 +132,7 @@ class ItemTrees:
         own = [self._package.item_text(number) for number in numbers]
         known = {**anywhere, **_index_by_identity(file.documents)}
         texts = list(own)
-        restored: dict[int, RestoredItem] = {}
+        restored: dict[int, OuterComments] = {}
         for i, number in enumerate(numbers):
             counterpart = known.get(self._package.identity(number))
             found = restore_comments(counterpart, own[i]) if counterpart else None
@@ -139,8 +140,8 @@ class ItemTrees:
                 texts[i], restored[number] = found
         before = file.documents
         if len(before) == len(texts) and all(map(differs_only_in_layout, before, texts)):
-            for number, *texts_of in zip(numbers, before, own, strict=True):
-                self.restored[number] = FetchedText(*texts_of)
+            for number, fetched, item in zip(numbers, before, own, strict=True):
+                self.restored[number] = FetchedText(fetched, item, restored.get(number))
             return file.content
         self.restored |= restored
         return "---\n".join(texts).encode() if restored else None

@@ -20,6 +20,10 @@ from pkgupdate.util.lines import plain_lines
 class RestoredItem(Protocol):
     """Formatting that was restored to an item."""
 
+    @property
+    def outer(self) -> OuterComments | None:
+        """The comments that were restored around the item, if any."""
+
     def undo(self, text: str) -> str:
         """Remove the restored formatting, unless the merge changed it."""
 
@@ -30,6 +34,7 @@ class FetchedText:
 
     fetched: str
     own: str
+    outer: OuterComments | None
 
     def undo(self, text: str) -> str:
         """Return the item's own text, unless the merge changed the document."""
@@ -44,6 +49,22 @@ class OuterComments:
     own_head: str
     foot: str
     own_foot: str
+
+    @property
+    def outer(self) -> OuterComments:
+        """These comments."""
+        return self
+
+    @property
+    def header(self) -> str:
+        """The comments above the last blank line, which kpt holds back and writes again."""
+        above, blank_line, _ = self.head.rpartition("\n\n")
+        return f"{above}\n" if blank_line and self.head != self.own_head else ""
+
+    def are_kept_in(self, merged: str) -> bool:
+        """Return whether the merge left the comments alone that kpt holds back."""
+        keeps_foot = self.foot == self.own_foot or merged.endswith(self.foot)
+        return keeps_foot and merged.startswith(self.header)
 
     def undo(self, text: str) -> str:
         """Put the item's own comments back."""

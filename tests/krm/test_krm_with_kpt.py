@@ -360,3 +360,22 @@ def test_setters_stay_on_their_fields_and_no_comment_is_lost_in_silence(
             assert got.split() == wanted.split(), name
         assert re.findall(r"\S+ # kpt-set.*", got) == re.findall(r"\S+ # kpt-set.*", wanted), name
         assert set(wanted.removeprefix(HEADER).split()) <= set(got.split()), name
+
+
+def test_a_header_is_not_repeated_in_silence(shop: Shop) -> None:
+    new_heads = {
+        "described": HEADER + "# The new description.\n",
+        "attached": HEADER.rstrip() + "\n# The description.\n",
+        "relicensed": "# Licensed under a different licence.\n\n# The description.\n",
+    }
+    old_head = HEADER + "# The description.\n"
+    shop.publish({f"{n}.yaml": old_head + with_variables(n, ["b"]) for n in new_heads}, "v3")
+    shop.publish({f"{n}.yaml": h + with_variables(n, ["b"]) for n, h in new_heads.items()}, "v4")
+    shop.root = shop.place / "pods" / "shop"
+    program("get", f"{shop.upstream}.git/@v3", str(shop.root))
+    results = evaluate(shop.root, "--", "ref=v4")
+    named = {result["file"]["path"] for result in results if "kpt may" in result["message"]}
+    assert named == {"relicensed.yaml"}
+    for name in ("described", "attached"):
+        head = (shop.root / f"{name}.yaml").read_text().partition("apiVersion")[0]
+        assert head.split() == new_heads[name].split()
