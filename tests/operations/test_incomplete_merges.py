@@ -57,6 +57,19 @@ def test_a_resolution_that_drops_an_upstream_change_gets_advice_that_restores_it
     assert "added: later" in fork.read("a.yaml") and "k: own" in fork.read("a.yaml")
 
 
+def test_keeping_a_protected_value_drops_no_part_of_the_update(fork):
+    fork.release({"a.yaml": config_map("a", k="old", own=1)}, "v1.0.0")
+    fork.release({"a.yaml": config_map("a", k="new", own=2)}, "v1.0.1")
+    fork.get("v1.0.0")
+    update_on_branch(fork)
+    fork.ok("protect", "p", "ConfigMap", "a", "data.k")
+    fork.edit({"a.yaml": config_map("a", k="old", own=3)})
+    start_merge(fork)
+    (fork.local / "p/a.yaml").write_text(config_map("a", k="old", own=3))
+    git(fork.local, "add", "p")
+    assert "lacks changes" not in hook_output(fork)
+
+
 @pytest.fixture
 def team(fork):
     """Upstream's next version adds a resource."""

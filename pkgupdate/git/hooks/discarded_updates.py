@@ -17,26 +17,27 @@ from pkgupdate.git.driver.locked_versions import (
     branches_behind_and_updated,
     locked_commit,
     locked_upstream_trees,
-    merged_tree,
+    merge_versions,
 )
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile
-from pkgupdate.merge.policy import OnConflict
+from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.package.model.subpackages import find_kptfile
 from pkgupdate.package.tree import Tree
-from pkgupdate.planning.trees import changed_paths
+from pkgupdate.planning.trees import changed_paths, changed_tree
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.verdict.versions import is_exact_version
 
 
 def discarded_update_warning(
-    shown: Path, packages: Sides[Tree], result: Tree, resolved: Set[str]
+    shown: Path, packages: Sides[Tree], result: Tree, resolved: Set[str], policy: Policy
 ) -> str | None:
     """Describe the files that lack changes of the branch whose lock the result has.
 
     packages: at the merge base and on the two branches. resolved: the files that had conflicts.
+    policy: its protected values are meant to stay behind the update.
     """
     if not (branches := branches_behind_and_updated(packages, result)):
         return None
@@ -45,13 +46,13 @@ def discarded_update_warning(
         return None  # the result has neither branch's update
     names = resolved - {KPTFILE, BASE_FILE}
     with suppress(PkgUpdateError):
-        files = _incomplete_files(Sides(base, updated, result), names)
+        files = _incomplete_files(Sides(base, updated, result), names, policy)
         if files and both_branches_updated(packages.map(find_kptfile)):
             # A branch that holds a value of the merge base has edited its own, later version.
             locked = Sides(behind, behind, updated)
             if versions := locked_upstream_trees(locked, [result, *packages], offline=False):
                 _, old, new = versions
-                files = _incomplete_files(Sides(old, new, result), set(files))
+                files = _incomplete_files(Sides(old, new, result), set(files), policy)
         if files:
             advice = _advice(shown, find_kptfile(behind), find_kptfile(updated))
             return (
@@ -61,10 +62,11 @@ def discarded_update_warning(
     return None
 
 
-def _incomplete_files(trees: Sides[Tree], names: Set[str]) -> list[str]:
+def _incomplete_files(trees: Sides[Tree], names: Set[str], policy: Policy) -> list[str]:
     """Return the named files that merging upstream's side again would change, beyond layout."""
     sides: Sides[Tree] = trees.map(lambda tree: FilteredTree(tree, names.__contains__))
-    result, complete = sides.local, merged_tree(sides, OnConflict.LOCAL)
+    result = sides.local
+    complete = changed_tree(result, merge_versions(sides, policy, OnConflict.LOCAL).changes)
 
     def is_incomplete(name: str) -> bool:
         if name not in result.entries or name not in complete.entries:
