@@ -32,6 +32,7 @@ from pkgupdate.planning.forks.umbrella_fit import (
 )
 from pkgupdate.references.files import relative_path
 from pkgupdate.secrets.printable import printable
+from pkgupdate.util.chart_metadata import archived_chart
 from pkgupdate.util.todo import Todo
 from pkgupdate.verdict.notes import NamedNote, Note
 
@@ -125,6 +126,8 @@ def _ignored_archives(
         path = path_in(subcharts, file.name)
         if not is_archive_of(charts, parent, path):
             continue
+        if chart.new != chart.old and archived_chart(path) == (chain[0].name, chart.new):
+            continue  # packed again already, as during a merge
         if parent.is_in_place:
             remedy = "delete it"
         elif command := charts.dependency_command("build", *_packaging_charts(chain)):

@@ -147,3 +147,12 @@ def test_the_advice_for_an_ignored_archive_deploys_the_new_version(team):
     assert "`helm dependency build mail`" in note
     assert helm_dependency("build", "mail")
     assert [file.name for file in Path("mail/charts").glob("relay*")] == ["relay-1.4.1.tgz"]
+
+
+def test_an_ignored_archive_of_the_new_version_is_not_called_old(team):
+    write_umbrella(random.Random(0))
+    Path(".gitignore").write_text("*.tgz\n")
+    team.edit({})
+    Path("mail/charts").mkdir(exist_ok=True)
+    Path("mail/charts/relay-1.4.1.tgz").touch()
+    assert "relay-1.4.1.tgz" not in team.ok("update", "relay@v1.4.1", "--format=json")
