@@ -66,12 +66,18 @@ def plan_tree(
     return draft.plan
 
 
-def decide_staging_in_checkout(plan: Plan, checkout: Checkout, work: Callable[[], Work]) -> None:
-    """Record what may be staged of a finished plan. See `planning/private/`."""
+def decide_staging_in_checkout(
+    plan: Plan, checkout: Checkout, work: Callable[[], Work], *, has_given_values: bool = False
+) -> None:
+    """Record what may be staged of a finished plan. See `planning/private/`.
+
+    has_given_values: the user may have given a setter its value, which can be a password.
+    """
     from pkgupdate.planning.rule_files import is_rule_file
 
     may_have_private_input = (
-        checkout.may_have_private_files
+        has_given_values
+        or checkout.may_have_private_files
         or any(change.path == BASE_FILE or is_rule_file(change.path) for change in plan.changes)
         or any(
             mentions_ciphertext(decode_lenient(c.before.content)) for c in plan.changes if c.before

@@ -432,7 +432,9 @@ class LastUpdate:
                 return work._replace(before=self._now, repeat=None, earlier=[*filter(None, stored)])
 
             checkout = Checkout(self._root)
-            decide_staging_in_checkout(plan, checkout, describe_work)
+            has_typed = any(isinstance(choice, FreeValue) for choice in policy.choices.values())
+            has_given = has_typed or bool(self._request.setters)
+            decide_staging_in_checkout(plan, checkout, describe_work, has_given_values=has_given)
 
     def masks(self) -> Masks:
         """Return what an output about the update must not show."""

@@ -115,6 +115,9 @@ class PrivateInputs:
         self._fragments: dict[str, list[Fragment]] = {}
         self._without_once = cache(self._without)
         self._privacy = storage.private_files(work.before, work.changes)
+        for name in work.given_configs:  # Git lacks their new values
+            if self._privacy.get(name, Privacy.UNTRACKED) is Privacy.UNTRACKED:
+                self._privacy[name] = Privacy.EDITED
         self.files = {
             name: _privacy_of_kptfile(privacy) if is_kptfile(name) else privacy
             for name, privacy in self._privacy.items()
@@ -342,8 +345,9 @@ class PrivateInputs:
 
     def _texts_of_own_file(self, name: str, others: Sequence[PrivateText]) -> Iterator[PrivateText]:
         """An earlier update or render may have written a value that nobody has dealt with."""
-        # A password in a tracked function config is meant for Git.
-        is_tracked_config = self.files[name] is Privacy.EDITED and self._is_function_config(name)
+        # A password that the user typed into a tracked function config is meant for Git.
+        is_typed = self.files[name] is Privacy.EDITED and name not in self._work.given_configs
+        is_tracked_config = is_typed and self._is_function_config(name)
         if is_tracked_config and not others:
             return
         for fragment in self._private_fragments(name):

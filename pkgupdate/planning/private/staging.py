@@ -58,17 +58,21 @@ def decide_staging(plan: Plan, storage: Storage, work: Work) -> None:
 
 
 def _with_given_values(storage: Storage, work: Work) -> Work:
-    """A value of `--set` is as private as its config, as if that file had had it before."""
+    """A value of `--set` is as private as its config, as if that file had had it before.
+
+    A password is a secret in any config, since the user did not choose the file that gets it.
+    """
     configs = {c.path: c.after for c in work.changes if c.after and c.path in work.given_configs}
-    if not configs:
+    if not (configs and storage.is_repository):
         return work
-    privacy = storage.private_files(Overlay(work.before, MemoryTree(configs)), work.changes)
-    kept_out = (Privacy.IGNORED, Privacy.FILTERED, Privacy.DECRYPTED)
-    private = {name: state for name, state in configs.items() if privacy.get(name) in kept_out}
+    inputs = PrivateInputs(storage, work._replace(before=Overlay(work.before, MemoryTree(configs))))
+    hidden = inputs.files_to_hide  # ignored, encrypted, or with a password
+    private = {name: state for name, state in configs.items() if name in hidden}
     if not private:
-        return work
+        return work._replace(given_configs=())
     # A repetition would write the given value again, instead of its stand-in.
-    return work._replace(before=Overlay(work.before, MemoryTree(private)), repeat=None)
+    before = Overlay(work.before, MemoryTree(private))
+    return work._replace(before=before, repeat=None, given_configs=private.keys())
 
 
 def decide_without_inputs(

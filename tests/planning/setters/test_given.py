@@ -161,6 +161,18 @@ def test_a_password_for_an_ignored_config_is_not_committed(fork):
     assert WORD not in git(fork.local, "log", "-p") + done.out + done.err
 
 
+@pytest.mark.parametrize("inline", [False, True], ids=["file", "inline"])
+def test_a_password_for_a_plain_config_is_not_committed(fork, inline):
+    old = setters(inline=inline, tenant="example") | resource("Queue", TENANT)
+    deploy(fork, old, old | setters(inline=inline, tenant="example", password="sample"))
+    words = ("update", "p@v1.0.1", "--commit", "--set")
+    done = fork.run(*words, f"password={WORD}-77x")
+    assert "secret-in-commit" in done.err
+    assert WORD not in git(fork.local, "log", "-p") + done.out + done.err
+    fork.ok(*words, "password=sample")  # upstream's example is public
+    assert "Git does not have" in fork.ok("choose", "p", "--set", f"password={WORD}-77x")
+
+
 def test_a_plan_and_the_python_api_take_values(fork):
     deploy(fork, OLD, NEW)
     fork.ok("plan", "p@v1.0.1", "--set", "bucket=logs", "--output", "../plan.json")
