@@ -21,6 +21,7 @@ from pkgupdate.planning.answered import unanswered
 from pkgupdate.planning.last_update import LastUpdate
 from pkgupdate.planning.on_disk import lock_and_recover
 from pkgupdate.planning.previous_files import PreviousFiles, find_last_update, is_update_committed
+from pkgupdate.settings.policy_file import policy_path
 
 type Rebuild = Callable[[PreviousFiles], LastUpdate]
 """Repeats an update with the options that it was made with."""
@@ -50,7 +51,8 @@ def restore_and_protect(
             raise _committed_error(root, target, anyway)
         answers: Choices = {question.key: "local" for question in lost}
         amend_last_update(root, last, answers, [target], last.plan(answers))
-    note(f"restored your value, which the last update had replaced, and protected it: {target}")
+    restored = "restored your value, which the last update had replaced, and protected it"
+    note(f"{restored}: {target} (in {policy_path(root)}; commit it with the update)")
     return True
 
 

@@ -299,7 +299,7 @@ def release_notes_lines(report: Report, folder: str = "") -> Iterator[str]:
             if missing.has_unasked_page:
                 yield printable(f"{label}: not looked up for {missing.text}; see {missing.url}")
             # Many packages never have notes. That matters only if a reader could look for them.
-            elif package.release_notes or missing.url:
+            elif package.release_notes or (missing.url and not package.unread_notes):
                 page = missing.url and f"; see {missing.url}"
                 yield printable(f"no {label} were found for {missing.text}{page}")
         for notes in package.unread_notes:

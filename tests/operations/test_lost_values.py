@@ -35,7 +35,9 @@ def assert_stays(fork, size):
 
 
 def test_an_uncommitted_update_gives_the_value_back(updated):
-    assert "restored your value" in updated.run(*PROTECT).err
+    message = updated.run(*PROTECT).err
+    assert "restored your value" in message
+    assert "pkgupdate.yaml; commit it with the update" in " ".join(message.split())
     assert_stays(updated, "mine")
 
 

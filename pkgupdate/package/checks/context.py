@@ -58,7 +58,7 @@ class Finding(NamedTuple):
         """Add to the hint that the team can protect something instead, unless that is empty."""
         if not what:
             return self
-        hint = f"{self.hint.removesuffix('.')}, or protect {what}."
+        hint = f"{self.hint.removesuffix('.')}, or protect {what} before you update."
         return self._replace(hint=hint, remedy=self.hint)
 
 

@@ -125,6 +125,12 @@ def test_a_rate_limit_is_reported_with_a_link_and_keeps_the_other_notes(project)
     assert "could not read the release page of v1.0.1" in project.preview()
 
 
+def test_notes_that_were_not_read_are_not_called_missing(project):
+    project.release("1.0.1")
+    project.hosts.answers[f"{API}/v1.0.1"] = (429, {}, b"")
+    assert "were found" not in project.preview()
+
+
 @pytest.mark.parametrize(
     "setting", [("PKGUPDATE_VERDICT", "standard"), ("PKGUPDATE_LOOK_UP_RELEASES", "false")]
 )
