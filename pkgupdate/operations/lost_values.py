@@ -13,8 +13,7 @@ from pkgupdate.advice import command
 from pkgupdate.errors import PkgUpdateError, PolicyError
 from pkgupdate.field_paths import format_path
 from pkgupdate.merge.decisions import Choices, Decision, Kind
-from pkgupdate.merge.policy import Policy, Target
-from pkgupdate.merge.protection_targets import keyed_path
+from pkgupdate.merge.policy import Target
 from pkgupdate.operations.choose import amend_last_update
 from pkgupdate.package.tree import DiskTree
 from pkgupdate.planning.answered import unanswered
@@ -57,18 +56,19 @@ def restore_and_protect(
 
 
 def _lost_questions(root: Path, last: LastUpdate, target: Target) -> list[Decision]:
-    protection = Policy(protected=(target,))
-
-    def is_lost(question: Decision) -> bool:
-        place = question.as_merged.resource, question.file
-        paths = question.path, keyed_path(question)
-        is_named = any(protection.is_protected(*place, path) for path in paths)
-        is_open = question.kind is Kind.COLLISION and not question.ruling
-        return is_named and is_open and question.result != question.local
-
     collisions = last.plan({}).collisions
-    lost = [q for decision in collisions for q in decision.questions if is_lost(q)]
+    replaced = [q for decision in collisions for q in decision.questions if _is_replaced(q)]
+    if not replaced:
+        return []
+    # Only the merge knows all that a protection selects, such as each item of a repeated flag.
+    answers = last.answers_from_protection(target)
+    lost = [question for question in replaced if answers.get(question.key) == "local"]
     return unanswered(root, (q for q in lost if q.key not in last.current_answers))
+
+
+def _is_replaced(question: Decision) -> bool:
+    is_open = question.kind is Kind.COLLISION and not question.ruling
+    return is_open and question.result != question.local
 
 
 def _committed_error(root: Path, target: Target, anyway: str) -> PolicyError:

@@ -22,7 +22,7 @@ from pkgupdate.journal.journal import last_update_contents
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, read_kptfile
 from pkgupdate.merge.decisions import FreeValue, Kind, Rule, Subject
-from pkgupdate.merge.policy import OnConflict, Policy
+from pkgupdate.merge.policy import OnConflict, Policy, Target
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff import track_lines
 from pkgupdate.merge.warnings import HINTS
@@ -345,6 +345,11 @@ class LastUpdate:
 
         questions = (q.as_merged for d in plan.collisions for q in d.questions)
         return {question.key: question for question in questions if is_edited(question)}
+
+    def answers_from_protection(self, target: Target) -> dict[DecisionKey, Choice]:
+        """Return the answers that one more protection implies."""
+        policy = self._settings.policy
+        return self.answers_from_policy(replace(policy, protected=(*policy.protected, target)))
 
     def answers_from_policy(self, policy: Policy) -> dict[DecisionKey, Choice]:
         """Return the answers that a different policy implies.

@@ -73,3 +73,26 @@ def test_a_committed_update_is_refused_with_advice_that_works(advice, size, upda
     updated.ok(*shlex.split(re.findall(r"(?m): pkgupdate (.*)$", refusal.err)[advice]))
     updated.ok(*PROTECT)
     assert_stays(updated, size)
+
+
+def test_a_repeated_flag_is_given_back(fork):
+    def pod(source):
+        container = f"{{name: dns, args: [--source=service, --source={source}]}}"
+        head = "apiVersion: v1\nkind: Pod\nmetadata: {name: dns}\n"
+        return {"a.yaml": f"{head}spec:\n  containers: [{container}]\n"}
+
+    fork.release(pod("old"), "v1.0.0")
+    fork.get("v1.0.0", pod("mine"))
+    fork.release(pod("theirs"), "v1.0.1")
+    fork.ok("update", "p@v1.0.1")
+    fork.ok("protect", "p", "Pod", "dns", "args", "--source")
+    assert "--source=service, --source=mine" in fork.read("a.yaml")
+
+
+def test_a_value_in_a_moved_file_is_given_back(fork):
+    fork.release(files("old", "old"), "v1.0.0")
+    fork.get("v1.0.0", files("mine", "old"))
+    fork.release({"a.yaml": None, "b.yaml": config_map(size="theirs", mode="old")}, "v1.0.1")
+    fork.ok("update", "p@v1.0.1")
+    fork.ok("protect", "p", "b.yaml")
+    assert "size: mine" in fork.read("b.yaml")
