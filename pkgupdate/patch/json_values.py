@@ -19,6 +19,8 @@ def json_equal(left: Data, right: Data, *, as_written: bool = False) -> bool:
 
     as_written: also compare number formatting, since 1.1 and 1.10 may be versions.
     """
+    if type(left) is type(right) is str:  # the most frequent case
+        return bool(left == right)
     if type(left) is not type(right):
         left, right = (v.boolean if isinstance(v, WrittenWord) else v for v in (left, right))
         if json_type(left) is not json_type(right):

@@ -95,8 +95,8 @@ def _select_at_any_depth(data: Any, pattern: Pattern, at: Path, fields: _Fields)
     if not starts_with_key or (isinstance(data, dict) and pattern[0] in data):
         _select(data, pattern, at, fields)
     for key, child in _children(data):
-        if isinstance(child, _COLLECTIONS):
-            segment = key if isinstance(key, str) else _address(key, child)
+        if type(child) is not str and isinstance(child, _COLLECTIONS):  # most values are strings
+            segment = key if type(key) is str else _address(key, child)
             _select_at_any_depth(child, pattern, (*at, segment), fields)
 
 

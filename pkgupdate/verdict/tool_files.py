@@ -11,6 +11,7 @@ CI: Final = "CI"
 """What a workflow or a pipeline steers."""
 
 
+@cache
 def steered_by(path: str) -> str:
     """Return what a file steers, given its path in the repository; empty for any other file."""
     name = path.rpartition("/")[2]

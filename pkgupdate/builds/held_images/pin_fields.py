@@ -11,8 +11,9 @@ from pkgupdate.builds.held_images.versions import (
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Stream
 from pkgupdate.errors import DocumentError
-from pkgupdate.field_paths import Keyed, Path, format_path
-from pkgupdate.merge.decisions import Subject
+from pkgupdate.field_paths import Keyed, Path
+from pkgupdate.merge.decisions import Place
+from pkgupdate.merge.judge import Case, user_choice
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.model.manifests import split_manifests
@@ -43,8 +44,8 @@ def is_pin_protected(held: HeldImage, files: Tree, policy: Policy) -> bool:
 def is_pin_about_to_be_protected(held: HeldImage, files: Tree, policy: Policy) -> bool:
     """Return whether the user's answer protects them. The policy gets that after the merge."""
     fields = pinning_fields(held, files) if policy.choices else ()
-    keys = ((f.file, f.resource, format_path(f.path), Subject.VALUE.value) for f in fields)
-    return any(policy.choices.get(key) == "protect" for key in keys)
+    cases = (Case(Place(field.file, field.resource), field.path) for field in fields)
+    return any(user_choice(policy, case) == "protect" for case in cases)
 
 
 def pinning_fields(held: HeldImage, files: Tree) -> Iterator[Field]:

@@ -394,12 +394,13 @@ class PackageSetters:
         It is rendered if most fields that lacked their setter's value in the original have it now.
         """
         original, upstream, local = self._sources
+        if all(local.entry(path) == original.entry(path) for path in local.paths):
+            return False  # as in each comparison of two versions
         changed = (path for path in upstream.paths if upstream.entry(path) != original.entry(path))
         if all(_fields_using_setters(upstream, package, run.upstream, changed)):
             return False
-        unset_before = list(_fields_using_setters(original, package, run.local, local.paths)).count(
-            False
-        )
+        fields_before = _fields_using_setters(original, package, run.local, local.paths)
+        unset_before = list(fields_before).count(False)
         unset_now = list(_fields_using_setters(local, package, run.local)).count(False)
         return unset_before - unset_now > MAJORITY * unset_before
 

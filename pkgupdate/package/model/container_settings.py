@@ -188,7 +188,7 @@ def containers_of(
         return {}
     containers = {}
     for pod_path, pod in find_fields(workload.data, "**"):
-        if not value_at_path(pod, "containers"):
+        if not isinstance(pod, dict) or not pod.get("containers"):
             continue
         for field in ("initContainers", "containers"):
             for path, data in find_fields(pod, f"{field}.*", pod_path):
