@@ -25,6 +25,8 @@ from pkgupdate.util.text_cache import TextCache
 
 BOM = "\ufeff"
 _PARSED: TextCache[tuple[Value, bool]] = TextCache()
+_MAX_REMEMBERED = 20_000
+"""Characters. The data of a CRD, which few checks read, would displace that of many workloads."""
 _ODD_BREAK = regex("\r(?!\n|\\Z)|[\x85\u2028\u2029]")
 
 
@@ -63,6 +65,9 @@ class Document:
         self.root: Node | None = self.tree.roots[0] if self.tree.roots else None
         if self.root is not None and self.root.end <= self.root.start:
             self.root = None  # the implicit null after a bare `---`
+        if len(text) <= _MAX_REMEMBERED:
+            # The checks ask for the data of what the merge has just parsed or written.
+            _PARSED.get(text, len(text), lambda: (self.data, bool(self.tree.repeated)))
 
     @property
     def data(self) -> Value:

@@ -35,6 +35,8 @@ class TextCache[Result]:
         if known := self._results.get(key):
             return known[0]
         result = compute()
+        if key in self._results:  # `compute` has stored it
+            return result
         if self._size + size > self._capacity:
             self.clear()
         self._results[key] = (result,)
