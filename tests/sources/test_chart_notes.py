@@ -127,8 +127,10 @@ def test_a_changed_checksum_is_no_generated_secret(fork, charts):
     charts.publish("1.0.1", f"{SECRET}  mode: fast\n", name="secret.yaml")
     get(fork, charts)
     before = fork.read("manifests.yaml")
+    [password] = re.findall("password: .*", fork.read("secret.yaml"))
     reasons, notes = update(fork)
     assert fork.read("manifests.yaml") != before
+    assert password in fork.read("secret.yaml")
     assert not reasons and "checksum" not in notes and "use --rotate" not in notes
 
 
