@@ -37,6 +37,8 @@ def test_it_is_updated_but_neither_committed_nor_staged_by_undo(team):
     team.release({"secret.yaml": secret("two")}, "v1.0.1")
     assert "left out of Git" in team.ok("update", "p@v1.0.1", "--commit")
     assert team.read("secret.yaml") == secret("two", "hunter2")
+    assert "ref: v1.0.1" in git(team.local, "show", "HEAD:p/Kptfile")
+    assert "hunter2" not in git(team.local, "log", "--patch")
     team.ok("undo", "p")
     assert team.read("secret.yaml") == secret("one", "hunter2")
     assert not git(team.local, "ls-files", "p/secret.yaml")
