@@ -328,7 +328,10 @@ def test_a_new_setter_warns_if_it_writes_a_placeholder(tmp_path, run, options, f
     new = package(SETTERS, web=f"{owner}{zone} # kpt-set: ${{zone}}")
     new |= config_map("setters", f"{filled}: shop\n  zone: {zone}", LOCAL)
     release = Release(tmp_path, run, old, new)
-    found = warnings_of(release.update(release.deployed, *options).report, "new-setter")
+    report = release.update(release.deployed, *options).report
+    if warns:
+        assert "warning" in [reason["name"] for reason in report["verdict"]["reasons"]]
+    found = warnings_of(report, "new-setter")
     expected = [("web.yaml", "the new setter zone in setters.yaml still has upstream's value")]
     assert [(warning["file"], warning["message"]) for warning in found] == expected * warns
 
