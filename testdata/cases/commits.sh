@@ -20,8 +20,6 @@ policy() { printf 'apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\n'; }
 git_crypt() { git-crypt init > /dev/null 2>&1 || die git-crypt; printf '%s filter=git-crypt diff=git-crypt\n' "$@" > .gitattributes; }
 # in_objects TEXT: any object has it, even one that is only staged.
 in_objects() { git cat-file --batch --batch-all-objects | grep -a -q -F -e "$1"; }
-# in_history TEXT: a commit has it.
-in_history() { git rev-list --objects --all | cut -d ' ' -f 1 | git cat-file --batch | grep -a -q -F -e "$1"; }
 # Clone the last commit to $W/head.
 checkout_head() { rm -rf "$W/head"; git clone -q . "$W/head" || die clone; }
 # hook COMMANDS: install them as the pre-commit hook. An exported function would not get past /bin/sh.
