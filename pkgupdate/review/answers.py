@@ -11,9 +11,9 @@ from pkgupdate.field_paths import Keyed, format_path
 from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, FreeValue, Rule, Subject
 from pkgupdate.merge.policy import Target
 from pkgupdate.merge.protection_targets import decision_to_protect
+from pkgupdate.planning.field_types import type_problem
 from pkgupdate.report.brief import resource_location, short_field_name
 from pkgupdate.report.message import winner_name
-from pkgupdate.review.field_types import type_problem
 from pkgupdate.review.typed_lines import EMPTY, lines_problem, with_indentation
 from pkgupdate.secrets.printable import printable
 
@@ -121,7 +121,8 @@ def read_value(
     if document.root is None:
         return EMPTY
     sides = [s for s in (decision.upstream, decision.local) if not isinstance(s, Missing)]
-    if problem := type_problem(document.data, sides, decision):
+    _, resource, path = resource_location(decision)
+    if problem := type_problem(document.data, sides, resource, path):
         return problem
     is_value_alone = not (known or document.all_comments or isinstance(document.data, dict | list))
     return FreeValue(document.data, "" if is_value_alone else written)

@@ -8,7 +8,7 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.git.repository.file_texts import is_yaml
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.package.model.identity import document_identity
-from pkgupdate.review.field_types import type_problem
+from pkgupdate.planning.field_types import type_problem
 from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.util.lines import indent_width, lines_of, plain_lines
 
@@ -103,8 +103,7 @@ def lines_problem(written: str, decision: Decision) -> str:
     for part in _changed(typed, upstream + local):
         value, resource = part.document.data, _resource(part)
         before = [data for name, data in old if name == resource]
-        whole = decision._replace(resource=resource, path=(), text=None)
-        if problem := type_problem(value, before, whole):
+        if problem := type_problem(value, before, resource, ()):
             return problem
     return ""
 

@@ -10,7 +10,7 @@ substitutes them as it does the team's other values, so no check ever sees upstr
 `filled_fields.py` then gives the values to the fields that the merge did not touch.
 """
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Container, Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
@@ -22,6 +22,7 @@ from pkgupdate.document.values import MISSING, NULL, Missing, key_text
 from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import FromData, SetValue
 from pkgupdate.errors import Location, UsageError
+from pkgupdate.field_paths import format_path
 from pkgupdate.functions.resources import replace_files
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Choice, Choices, Decision, DecisionKey, FreeValue, Kind, Rule
@@ -40,6 +41,7 @@ from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.model.sources import texts_of
 from pkgupdate.package.model.step_configs import config_paths, steps_of
 from pkgupdate.package.tree import Tree, read_file_state
+from pkgupdate.planning.field_types import type_problem
 from pkgupdate.planning.resource_merge import MergeSettings
 from pkgupdate.planning.strategies import Strategy
 from pkgupdate.planning.trees import changed_paths, changed_tree
@@ -65,14 +67,23 @@ class GivenSetters:
 
     by_name: from `--set`. choices: all answers; one about a setter overrides `--set`.
     asks: the user was asked about new and changed setters, so a side is an answer to that.
+    now: the package after the update, if that is being repeated.
     """
 
     def __init__(
-        self, sides: Sides[Tree], by_name: Mapping[str, str], choices: Choices, *, asks: bool
+        self,
+        sides: Sides[Tree],
+        by_name: Mapping[str, str],
+        choices: Choices,
+        *,
+        asks: bool,
+        now: Tree | None,
     ) -> None:
         self._by_name = by_name
         self._steps = sides.map(lambda tree: setter_steps(texts_of(tree)))
         self._values = self._steps.map(values_by_directory)
+        current_steps = setter_steps(texts_of(now)) if now else []
+        self._standing = {setter for step in current_steps for setter in step.values.items()}
         self._answers: dict[SetterId, _Answer] = {}
         self._answered_keys: set[DecisionKey] = set()
         self._read_answers(choices, asks=asks)
@@ -131,7 +142,7 @@ class GivenSetters:
 
     def _with_configs(self, merged: PackageMerge, local: Tree, record: _Record) -> PackageMerge:
         before = changed_tree(local, merged.changes)
-        after = with_setter_values(before, self._value_of)
+        after = with_setter_values(before, self._value_of, self._standing)
         changes = {change.path: change for change in merged.changes}
         for path in changed_paths(before, after):
             changes[path] = FileChange(path, *(read_file_state(t, path) for t in (local, after)))
@@ -187,13 +198,22 @@ def _fills_secret(step: SetterStep, name: str, files: Tree) -> bool:
     return False
 
 
-def with_setter_values(files: Tree, value_of: GivenValue) -> Tree:
-    """Write values into the configs of the setters. Raises UsageError for one that cannot be."""
+def with_setter_values(
+    files: Tree, value_of: GivenValue, standing: Container[tuple[str, str]] = ()
+) -> Tree:
+    """Write values into the configs of the setters. Raises UsageError for one that cannot be.
+
+    standing: names with values that the user's files have already. Refusing one of those would
+        also refuse the answer that corrects it.
+    """
     for step in setter_steps(texts_of(files)):
         given = {name: value_of(step.directory, name) for name in step.values}
         values = {n: new for n, new in given.items() if new is not None and new != step.values[n]}
         if values:
             _require_lists(step, values, files)
+            for name, value in values.items():
+                if (name, value) not in standing:
+                    _require_field_types(step, name, value, files)
             files = replace_files(files, {step.file: _edited_config(step, values, files)})
     return files
 
@@ -239,6 +259,32 @@ def _require_lists(step: SetterStep, values: Mapping[str, str], files: Tree) -> 
                         where=Location(path),
                         hint=printable(f"write its items in brackets: --set '{name}=[a, b]'"),
                     )
+
+
+def _require_field_types(step: SetterStep, name: str, value: str, files: Tree) -> None:
+    for path, part in parts_with_setters(texts_of(files)):
+        if not step.fills(path, part.document):
+            continue
+        resource = str(document_identity(part) or "")
+        # The merge may have substituted the value already, so the field's own text shows no type.
+        earlier = substitutable_slots(part.document, {name: step.values[name]})
+        given = substitutable_slots(part.document, {name: value})
+        fields = substitutable_fields(part.document, {name: value})
+        for field, (_, old, _), (_, new, _) in zip(fields, earlier, given, strict=True):
+            # Upstream's example may be a word such as PORT, in a field that needs a number.
+            may_replace_placeholder = isinstance(old, str | list) and not isinstance(new, str)
+            if may_replace_placeholder or MISSING in (old, new):
+                continue
+            if problem := type_problem(new, [old], resource, field.path):
+                raise UsageError(
+                    "usage",
+                    printable(
+                        f"the value of the setter {name} does not fit {format_path(field.path)}"
+                    ),
+                    where=Location(path),
+                    why=printable(problem),
+                    hint="give the setter a different value",
+                )
 
 
 def encrypted_file_error(path: str, hint: str = "make that change with `sops edit`") -> UsageError:

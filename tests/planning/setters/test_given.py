@@ -187,3 +187,30 @@ def test_a_plan_and_the_python_api_take_values(fork):
 def test_accepting_the_example_settles_its_question(fork):
     deploy(fork, OLD, NEW)
     assert checks_of(update(fork, "--set", "bucket=sample", "--set", "zone=west")) == []
+
+
+def deploy_with_replicas(fork):
+    """The release adds the setter `replicas`, which a Deployment uses."""
+    web = resource("Deployment", field("replicas", 2))["deployment.yaml"]
+    new = OLD | setters(tenant="example", zone="east", replicas="'2'")
+    deploy(fork, OLD, new | {"web.yaml": web.replace("example.org/v1", "apps/v1")})
+
+
+def test_a_value_that_its_field_cannot_take_is_refused(fork):
+    deploy_with_replicas(fork)
+    before = files_of(fork)
+    done = fork.run("update", "p@v1.0.1", "--set", "replicas=ten")
+    assert (done.code, files_of(fork)) == (2, before)
+    assert "needs a whole number" in done.err
+    update(fork)
+    assert "needs a whole number" in fork.run("choose", "p", "--set", "replicas=ten").err
+
+
+def test_a_wrong_value_in_the_files_can_be_corrected(fork):
+    deploy_with_replicas(fork)
+    update(fork)
+    for name in ("setters.yaml", "web.yaml"):
+        text = fork.read(name).replace("'2'", "'ten'").replace("replicas: 2", "replicas: ten")
+        (fork.local / "p" / name).write_text(text)
+    fork.ok("choose", "p", "--set", "replicas=10")
+    assert "replicas: 10 #" in fork.read("web.yaml")

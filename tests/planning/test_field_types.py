@@ -3,8 +3,7 @@
 import pytest
 
 from pkgupdate.document.document import Document
-from pkgupdate.merge.decisions import Decision, Kind, Rule
-from pkgupdate.review.field_types import is_int_or_string_field, type_problem
+from pkgupdate.planning.field_types import is_int_or_string_field, type_problem
 
 WEB = "apps/Deployment/shop/web"
 POD = ("spec", "template", "spec")
@@ -77,8 +76,7 @@ CASES = {
 )
 def test_value_needs_the_type_of_its_field(resource, path, side, typed, problem):
     sides = [Document(side).data] * 2
-    decision = Decision(Kind.COLLISION, Rule.EDIT_EDIT, resource=resource, path=path)
-    assert type_problem(Document(typed).data, sides, decision) == problem
+    assert type_problem(Document(typed).data, sides, resource, path) == problem
 
 
 CRD = "apiextensions.k8s.io/CustomResourceDefinition/a"
@@ -98,9 +96,8 @@ OPEN = {
 
 @pytest.mark.parametrize(("resource", "path", "sides", "typed"), OPEN.values(), ids=OPEN)
 def test_value_is_taken_unless_the_type_of_its_field_is_certain(resource, path, sides, typed):
-    decision = Decision(Kind.COLLISION, Rule.EDIT_EDIT, resource=resource, path=path)
     values = [Document(side).data for side in sides]
-    assert type_problem(Document(typed).data, values, decision) == ""
+    assert type_problem(Document(typed).data, values, resource, path) == ""
 
 
 @pytest.mark.parametrize(

@@ -16,10 +16,8 @@ from typing import Final
 
 from pkgupdate.document.values import MaybeValue, Missing, Typed, to_plain
 from pkgupdate.field_paths import Path
-from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.resource_id import parse_resource_id
 from pkgupdate.patch.server import QUANTITIES, UNSET_PORTS
-from pkgupdate.report.brief import resource_location
 from pkgupdate.schema import Schema
 from pkgupdate.schema.builtin import builtin_types
 from pkgupdate.schema.quantity import parse_quantity
@@ -37,9 +35,8 @@ def is_int_or_string_field(path: Path) -> bool:
     return path[:1] == ("spec",) and path[-1] in _INT_OR_STRING and "metadata" not in path
 
 
-def type_problem(value: MaybeValue, sides: Sequence[MaybeValue], decision: Decision) -> str:
+def type_problem(value: MaybeValue, sides: Sequence[MaybeValue], resource: str, path: Path) -> str:
     """Say why a field does not take a value, or something in it; empty if it may."""
-    _, resource, path = resource_location(decision)
     known: dict[Path, list[MaybeValue]] = defaultdict(list)
     for side in sides:
         for place, node in _nodes(side, path):
