@@ -13,6 +13,7 @@ from pkgupdate.field_paths import Keyed, Wildcard, format_path, parse_pattern, p
 from pkgupdate.field_paths import Path as FieldPath
 from pkgupdate.merge.decisions import Place, Rule
 from pkgupdate.merge.judge import Case, note_decision
+from pkgupdate.merge.match.cli_flags import is_flag
 from pkgupdate.merge.match.item_names import flag_selector, item_keys, keyless_selectors
 from pkgupdate.merge.policy import Target
 from pkgupdate.merge.protection_targets import protection_target
@@ -212,12 +213,23 @@ def _is_unprotectable_part(text: str, names: Sequence[str], value: Value) -> boo
         return True
     is_inside = any(text.startswith(f"{name}{mark}") for name in names for mark in " .[")
     if is_inside and isinstance(value, list):
+        if _is_absent_flag(text, names, value):
+            return False
         # Where the items are maps with names, any other name is a typo.
         return not any(
             key and isinstance(item, dict)
             for key, item in zip(item_keys(value), value, strict=True)
         )
     return is_inside and isinstance(value, str)
+
+
+def _is_absent_flag(text: str, names: Sequence[str], items: list[Value]) -> bool:
+    """Return whether a text is like `args --level`, and no word of the list is that flag."""
+    name, _, word = text.rpartition(" ")
+    if name not in names or not is_flag(word):
+        return False
+    words = " ".join(item for item in items if isinstance(item, str)).split()
+    return word.partition("=")[0] not in {present.partition("=")[0] for present in words}
 
 
 def _outermost_targets(targets: Collection[Target]) -> list[Target]:

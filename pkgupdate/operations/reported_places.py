@@ -29,7 +29,8 @@ def place_to_protect(
 ) -> Target:
     """Return the target, which never selects more than the words say.
 
-    others: further versions of the package. Raises as `resolve_target` does for the current one.
+    others: further versions of the package. Raises TooWide if any has only a wider place, and
+    otherwise as `resolve_target` does for the current one.
     """
     errors = []
     for places in chain([current], others):
@@ -42,7 +43,7 @@ def place_to_protect(
             if isinstance(error, TooWide) and not names_flag:  # another version may have the flag
                 raise
             errors.append(error)
-    raise errors[0]
+    raise next((error for error in errors if isinstance(error, TooWide)), errors[0])
 
 
 def resolve_protectable(

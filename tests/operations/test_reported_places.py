@@ -109,7 +109,7 @@ def test_a_flag_that_the_team_deleted_is_protected_by_its_name():
     local = NamedPlaces(Path(), single_file(DEPLOYMENT.replace(", --level=info", "").encode()))
     target = place_to_protect(["Deployment", "web", "args", "--level"], local, [original])
     assert format_path(target.path).endswith("args[flag=--level]")
-    with pytest.raises(TooWide):
+    with pytest.raises(UsageError, match="nothing in the package matches"):
         place_to_protect(["Deployment", "web", "args", "--levle"], local, [original])
 
 
