@@ -91,3 +91,19 @@ def test_the_finding_can_be_waived(fork):
     fork.ok("hook", "run", "pre-commit")
     fork.ok("resolve")
     assert spec_of(fork, "grant.yaml") == {"tenant": "retail"}
+
+
+def test_the_hook_never_advises_rendering_a_subpackage_without_its_parent(fork):
+    old = package("db/") | setters(folder="db/", tenant="sample")
+    deploy(fork, old, old)
+    git(fork.local, "switch", "-qc", "other")
+    edit(fork, "setters.yaml", "tenant: retail", "tenant: audit")
+    render(fork)
+    git(fork.local, "switch", "-q", "main")
+    edit(fork, "setters.yaml", "tenant: retail", "tenant: legal")
+    edit(fork, "db/setters.yaml", "tenant: sample", "tenant: legal")
+    render(fork)
+    git(fork.local, "merge", "--no-commit", "--strategy-option=theirs", "other")
+    done = fork.run("hook", "run", "pre-commit")
+    assert "`pkgupdate render p`" in done.out + done.err
+    assert "render p/db" not in done.out + done.err

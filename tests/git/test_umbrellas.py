@@ -4,6 +4,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.chart_renders import helm_on_path
 from tests.support.command_fixtures import fork, isolated_home, run
 from tests.support.example import git
 from tests.support.forks import POLICY
@@ -17,7 +18,7 @@ from tests.support.parent_charts import (
     mail,
 )
 
-__all__ = ["fork", "isolated_home", "mail", "run"]
+__all__ = ["fork", "helm_on_path", "isolated_home", "mail", "run"]
 
 
 def start_merge(branch):
@@ -40,6 +41,14 @@ def test_check_names_a_dependency_without_a_version(mail):
     mail.edit({})
     done = mail.run("check")
     assert done.code == 1 and "gives no version for relay" in done.out
+
+
+def test_check_names_conflict_markers_in_the_umbrella_chart(mail):
+    listing = Path("mail/Chart.yaml")
+    conflict = "<<<<<<< HEAD\nappVersion: a\n=======\nappVersion: b\n>>>>>>> other\n"
+    listing.write_text(conflict + listing.read_text())
+    done = mail.run("check")
+    assert (done.code, done.out.count("mail/Chart.yaml:1: conflict-markers")) == (1, 1)
 
 
 def test_an_archive_of_the_fork_holds_it_back_on_purpose(mail):
@@ -77,6 +86,14 @@ def test_resolve_merges_the_lock(two_updates):
     assert locked_versions() == ("1.4.2", "1.4.1")
     assert git(Path(), "ls-files", "--unmerged") == ""
     two_updates.ok("hook", "run", "pre-commit")
+
+
+@pytest.mark.usefixtures("helm_on_path")
+def test_the_hook_does_not_list_the_values_that_it_cannot_know(two_updates, monkeypatch):
+    monkeypatch.setenv("PKGUPDATE_BUILD", "true")
+    two_updates.ok("resolve")
+    done = two_updates.run("hook", "run", "pre-commit")
+    assert "rendered without" not in done.out + done.err
 
 
 def test_the_hook_refuses_one_side_of_the_lock(two_updates):

@@ -5,12 +5,14 @@ from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
+from pkgupdate.advice import PKG, command
 from pkgupdate.builds.held_images.check import once_per_remedy
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.hooks.checks import (
     config_after_merge,
     located_warnings,
     merge_warnings,
+    path_for_user,
 )
 from pkgupdate.git.hooks.filtered_merges import unread_file_warnings
 from pkgupdate.git.hooks.held_images import held_by_merge
@@ -29,10 +31,12 @@ from pkgupdate.merge.warnings import MergeWarning, apply_warning_rules
 from pkgupdate.package.model.sources import ancestors, is_below, path_in
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.findings.rebuilt_images import unknown_tags_of_branches
+from pkgupdate.planning.tracking.package import LocalPackage
 from pkgupdate.planning.trees import may_have_mutators
 from pkgupdate.settings.config import Config
 from pkgupdate.settings.policy_file import POLICY_FILES
 from pkgupdate.util.package_site import site_among, split_own_file
+from pkgupdate.verdict.notes import Note
 
 
 def warnings_of_package(
@@ -64,7 +68,8 @@ def warnings_of_package(
         built = check_merged_builds(root, merge, package, config, warnings)
         held = held_by_merge(merge, package, inner, policy, built)
         if built and has_real_sides and is_new:
-            notes.extend(built.notes)
+            # That a render lacked some values calls for no action, and `update` has said so.
+            notes.extend(n for n in built.notes if n.name is not Note.CHART_PARTLY_RENDERED)
         # A merge has no verdict. As in an update, `failOnWarning` does not apply to these.
         reasons = built.review_reasons if built else []
         if (reasons or held) and has_real_sides:
@@ -77,7 +82,22 @@ def warnings_of_package(
 
     warnings = warnings_as_of_update(root, state, package, inner, check)
     shown = (warning for warning in warnings if is_new or warning.is_fatal)
-    return located_warnings(shown, root / package, package)
+    advised = (_with_outermost_render(warning, root, package) for warning in shown)
+    return located_warnings(advised, root / package, package)
+
+
+def _with_outermost_render(warning: MergeWarning, root: Path, package: str) -> MergeWarning:
+    """Rendering a subpackage alone would overwrite what its parents wrote."""
+    own_render = f"`{command('render', PKG)}`"
+    if own_render not in warning.hint:
+        return warning
+    from pkgupdate.planning.findings.plan_checks import outermost_pipeline
+
+    parent = outermost_pipeline(LocalPackage(root / package))
+    if parent is None:
+        return warning
+    outer_render = f"`{command('render', path_for_user(root / parent))}`"
+    return warning._replace(hint=warning.hint.replace(own_render, outer_render))
 
 
 def pipeline_warnings_of_parents(
