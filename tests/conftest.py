@@ -52,6 +52,7 @@ if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
 pytest_plugins = [
     "tests.support.crashes",
     "tests.support.fail_on_skip",
+    "tests.support.folders",
     "tests.support.integration",
     "tests.support.seeds",
 ]

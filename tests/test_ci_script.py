@@ -29,8 +29,8 @@ def test_the_workflow_runs_every_stage():
 
 
 def test_the_workflow_runs_every_part_and_applies_the_floor():
-    count = int(re.search(r"(?m)^PARTS=(\d+)", SCRIPT)[1])
     parts = re.findall(r"{stages: tests, part: (\d+)}", WORKFLOW)
+    count = len(parts)
     assert list(map(int, parts)) == list(range(1, count + 1))
     assert f"format('--shard {{0}}/{count}', matrix.part)" in WORKFLOW
     assert 'COVERAGE: "yes"' in WORKFLOW
@@ -208,7 +208,7 @@ def test_a_weekly_workflow_runs_all_seeds():
 
 STAND_INS = {
     "scripts/environment": "prepare() { :; }",
-    "scripts/test": 'echo "pytest $VENV $*"; case "$*" in *--group=$FAILING_PART\\ *) exit 1; esac'
+    "scripts/test": 'echo "pytest $VENV $*"; [ -z "$TESTS_FAIL" ] || exit 1'
     '\n[ -z "$COVERAGE_FILE" ] || touch "$COVERAGE_FILE"',
     ".venv/bin/python": 'case "$*" in *coverage\\ r*) echo floor; exit $FLOOR; esac; echo true',
 }
@@ -238,14 +238,13 @@ def pytest_runs(done):
 @pytest.mark.parametrize("mode", [[], ["full"]])
 def test_only_a_full_run_passes_the_option_to_each_test_stage(ci_run, mode):
     runs = pytest_runs(ci_run(*mode, "tests", "newer-tests"))
-    assert ["--full" in run for run in runs] == [bool(mode)] * 4
+    assert ["--full" in run for run in runs] == [bool(mode)] * 2
 
 
-def test_a_plain_run_is_the_parts_of_the_workflow(ci_run):
-    done = ci_run("tests")
-    parts = [pytest_runs(ci_run("--shard", f"{part}/3", "tests"))[0] for part in (1, 2, 3)]
-    assert (done.returncode, pytest_runs(done)) == (0, parts)
-    assert re.search(r"(part \d/3 passed in \d+ s\n){3}", done.stdout)
+def test_a_plain_run_differs_from_a_part_only_in_its_selection(ci_run):
+    [whole] = pytest_runs(ci_run("tests"))
+    [part] = pytest_runs(ci_run("--shard", "1/3", "tests"))
+    assert whole == [word for word in part if not word.startswith(("--split", "--group"))]
 
 
 @pytest.mark.parametrize(
@@ -256,7 +255,7 @@ def test_a_plain_run_is_the_parts_of_the_workflow(ci_run):
 def test_only_a_full_run_and_the_workflow_measure_coverage(ci_run, mode, variables, is_measured):
     done = ci_run(*mode, "tests", **variables)
     has_plugin = ["--cov" in run for run in pytest_runs(done)]
-    assert (done.returncode, has_plugin) == (0, [is_measured] * 3)
+    assert (done.returncode, has_plugin) == (0, [is_measured])
     assert ("floor" in done.stdout) is is_measured
 
 
@@ -273,10 +272,10 @@ def test_the_floor_needs_every_part(ci_run):
     assert "floor" in ci_run("coverage").stdout
 
 
-def test_the_other_parts_run_after_one_failed_and_then_the_stage_fails(ci_run):
-    done = ci_run("full", "tests", "newer-tests", FAILING_PART="1")
-    assert (done.returncode, len(pytest_runs(done))) == (1, 3)
-    assert re.findall(r"part \d/3 (\w+)", done.stdout) == ["failed", "passed", "passed"]
+@pytest.mark.parametrize("mode", [[], ["full"]])
+def test_a_failed_test_ends_the_run(ci_run, mode):
+    done = ci_run(*mode, "tests", "newer-tests", TESTS_FAIL="yes")
+    assert (done.returncode, len(pytest_runs(done))) == (1, 1)
     assert "floor" not in done.stdout
 
 
@@ -329,7 +328,8 @@ def test_the_parts_share_the_selected_tests_evenly_and_run_each_once(ci_run, tmp
         return re.findall(r"(?m)^test_\w+\.py::.*\]$", listed)
 
     parts = []
-    for run in pytest_runs(ci_run("tests")):
+    for part in ("1/3", "2/3", "3/3"):
+        [run] = pytest_runs(ci_run("--shard", part, "tests"))
         parts.append(collect(*(word for word in run if word.startswith(("--split", "--group")))))
     assert sorted(chain(*parts)) == sorted(collect())
     assert sorted(map(len, parts)) == ([14, 14, 14] if mode else [4, 5, 5])

@@ -70,6 +70,7 @@ def start_merge(fork, set_up, theirs=THEIRS):
 
 @pytest.mark.parametrize(("answer", "expected"), [("l", OURS), ("u", THEIRS)], ids=["l", "u"])
 @pytest.mark.parametrize("set_up", [use_git_crypt, use_salted_text, use_filter_that_loses_markers])
+@pytest.mark.matrix("answer", "set_up")
 def test_untouched_file_is_a_question(fork, monkeypatch, set_up, answer, expected):
     start_merge(fork, set_up)
     user = Follower(fork.run, monkeypatch, answer)

@@ -395,6 +395,7 @@ def decide_differently(fork, overwriting, keeping):
     [("merge", (2, 3)), ("merge", (3, 2)), ("merge", (3, 3)), ("rebase", (2, 3))],
 )
 @pytest.mark.parametrize(("answer", "size"), [("l", "own"), ("u", "large")])
+@pytest.mark.matrix("command", "versions", "answer")
 def test_edit_that_only_one_update_overwrote_is_asked_about(
     fork, user, command, versions, answer, size
 ):

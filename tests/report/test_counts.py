@@ -115,6 +115,7 @@ def huge_text(huge: Report) -> Callable[[int], str]:
 
 @pytest.mark.parametrize("width", [60, 80, 100, 200])
 @pytest.mark.slow
+@pytest.mark.sweep(2)
 def test_section_count_equals_the_listed_entries(
     shop: Report, huge: Report, huge_text: Callable[[int], str], width: int
 ) -> None:

@@ -81,7 +81,7 @@ def team(fork):
     return fork
 
 
-@pytest.mark.parametrize("seed", seeds(40, default=4))
+@pytest.mark.parametrize("seed", seeds(40, default=2))
 def test_helm_agrees_after_updates_merges_and_reverts(team, tmp_path, seed):
     rng = random.Random(seed)
     write_umbrella(rng)

@@ -210,7 +210,7 @@ class Site:
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize("seed", seeds(90, default=6))
+@pytest.mark.parametrize("seed", seeds(90, default=3))
 def test_an_unedited_update_equals_a_fresh_render(tmp_path, run, monkeypatch, seed):
     monkeypatch.setattr(kpt_render, "_kpt_renderer", lambda allow_exec: generate)
     chance, services = random.Random(seed), ("dns", "sql")

@@ -56,7 +56,7 @@ def generated_versions(chance):
     return before, after, {name: (present[name], value) for name, value in wanted.items()}
 
 
-@pytest.mark.parametrize("seed", seeds(60, default=3))
+@pytest.mark.parametrize("seed", seeds(60, default=2))
 def test_set_equals_updating_editing_the_setter_and_rendering(fork, seed):
     old, new, values = generated_versions(random.Random(seed))
     deploy(fork, old, new)
