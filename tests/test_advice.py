@@ -54,6 +54,7 @@ def test_a_shell_passes_the_package_unchanged(processes, name):
     assert words_in_a_shell(line) == ["update", f"{name}@>=1 <2", "--original", name]
 
 
+@pytest.mark.integration
 @given(st.text("ab .-@/'`\\\n", min_size=1), st.text("ab .-@/'`\\\n", min_size=1))
 def test_readdressing_gives_the_command_for_the_new_path(first, second):
     def sentence(package):

@@ -74,6 +74,7 @@ def run_script(script, tmp_path, variant):
     assert done.returncode == 0, done.stdout + done.stderr
 
 
+@pytest.mark.integration
 def test_every_script_reads_the_prelude():
     """Without it, a script would commit to the repository in which it is started."""
     assert SCRIPTS

@@ -14,6 +14,7 @@ MODULES = sorted(
 )
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("module", MODULES)
 def test_the_examples_run(module):
     failed, attempted = doctest.testmod(import_module(module))

@@ -140,6 +140,7 @@ def test_there_are_no_import_cycles() -> None:
         pytest.fail(" imports ".join(reversed(error.args[1])))
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("part", RANK)
 def test_layer_imports_only_from_lower_layers(part: str) -> None:
     own_modules = [name for name in MODULES if name != "pkgupdate" and part_of(name) == part]
@@ -169,6 +170,7 @@ def test_document_reader_does_not_import_the_writer() -> None:
         assert not [name for name in imported_modules(file, known) if ".document.write" in name]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("folder", STAGES)
 def test_a_stage_imports_only_from_earlier_stages(folder: str) -> None:
     def rank(module: str) -> int:

@@ -36,7 +36,7 @@ from pkgupdate.upstream.remote import parse_remote, same_repo
 from pkgupdate.verdict.notes import Note
 
 MAX_PACKAGES: Final = 1000
-"""The limit per run, which guards against endlessly nested packages."""
+"""The limit for one package's update, which guards against endlessly nested packages."""
 
 
 type _Sections = tuple[UpstreamSection | None, LockSection | None]

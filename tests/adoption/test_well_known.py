@@ -24,6 +24,7 @@ __all__ = ["known"]
 METALLB = "https://github.com/metallb/metallb.git"
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("row", known_upstreams(), ids=lambda row: row.name)
 def test_each_row_is_recognized_under_any_mirror(row):
     assert bool(row.paths) != bool(row.assets) or row.assets_since

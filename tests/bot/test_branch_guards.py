@@ -110,6 +110,7 @@ def remote(name):
     return RemoteBranch(name, JobCheckout(""))
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("branch", "owner"),
     [
@@ -134,6 +135,7 @@ def test_a_commit_is_a_persons_unless_it_is_sealed_or_merged(shared, branch, own
     assert remote(branch).owner is owner
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("branch", "email", "is_ours"),
     [
@@ -153,6 +155,7 @@ def test_a_branch_from_before_seals_is_ours_only_if_the_job_made_all_of_it(
     assert (remote(branch).owner is Owner.BOT) is is_ours
 
 
+@pytest.mark.integration
 def test_a_commit_on_a_seal_is_a_persons_even_if_it_looks_like_an_update(own_copy):
     git(".", "switch", "-q", "--create", "by-hand", "sealed")
     commit_file("p", "3\n", "-m", UPDATE)
@@ -160,6 +163,7 @@ def test_a_commit_on_a_seal_is_a_persons_even_if_it_looks_like_an_update(own_cop
     assert remote("by-hand").owner is Owner.REVIEWER
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("base", ["staging", ""], ids=["the branch itself", "no branch"])
 def test_a_seal_vouches_for_the_commits_below_it_only_on_a_target_branch(own_copy, base):
     sealed = "sealed-on-staging" if base else "sealed-without-base"
@@ -169,6 +173,7 @@ def test_a_seal_vouches_for_the_commits_below_it_only_on_a_target_branch(own_cop
     assert RemoteBranch("staging", checkout).owner is Owner.REVIEWER
 
 
+@pytest.mark.integration
 def test_a_branch_stands_for_a_commit_only_if_it_makes_the_same_changes(shared):
     def compare(name):
         branch = remote(name)
@@ -180,6 +185,7 @@ def test_a_branch_stands_for_a_commit_only_if_it_makes_the_same_changes(shared):
         assert compare(name) == (False, False), name
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", ["sealed", "absent"])
 def test_a_push_never_replaces_a_commit_that_arrived_after_the_fetch(own_copy, name):
     branch = remote(name)
@@ -191,6 +197,7 @@ def test_a_push_never_replaces_a_commit_that_arrived_after_the_fetch(own_copy, n
     assert git(".", "rev-parse", name) == git(".", "rev-parse", "update")
 
 
+@pytest.mark.integration
 def test_commits_that_the_target_branch_lacks_are_noticed(own_copy):
     assert not JobCheckout("up").has_other_commits
     assert JobCheckout("main").has_other_commits  # it continues an earlier step's branch

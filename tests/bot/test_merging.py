@@ -49,6 +49,7 @@ def with_earlier_request(server):
     return server
 
 
+@pytest.mark.integration
 @every_plan
 @pytest.mark.parametrize("seed", seeds(200, default=20))
 def test_a_commit_merges_exactly_in_the_first_run_after_all_checks_passed(plan, seed):
@@ -93,6 +94,7 @@ def random_run(number, chance):
     return Run(number, jobs, chance.choice([1, 1, 2]), chance.choice(["push", "push", "request"]))
 
 
+@pytest.mark.integration
 @every_plan
 @pytest.mark.parametrize("seed", seeds(100, default=3))
 def test_a_commit_with_several_runs_merges_exactly_if_all_that_ran_is_green(plan, seed):

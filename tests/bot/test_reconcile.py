@@ -116,6 +116,7 @@ def proposal(version="1.1", *, needs_push=False, is_clean=True, method="squash")
     return Propose(version, needs_push, description, record, is_clean, method)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("branch_per_version", [False, True])
 def test_auto_merge_is_on_only_if_the_run_wants_it_and_nobody_objects(branch_per_version):
     merging_runs = 0

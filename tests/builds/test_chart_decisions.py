@@ -118,6 +118,7 @@ FAILURES = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("local", "old", "new", "builds", "notes"), FAILURES.values(), ids=FAILURES
 )

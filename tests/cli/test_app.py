@@ -87,6 +87,7 @@ def test_help_shows_environment_variables_only_for_settings(run: Run) -> None:
     assert "PKGUPDATE_WALK" not in run("undo", "--help").out
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("words", [words for pair in EXAMPLES.values() for words, _ in pair])
 def test_help_examples_are_valid_command_lines(words: str, tmp_path: Path) -> None:
     """Its options are there, and no argument is missing."""

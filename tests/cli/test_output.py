@@ -91,6 +91,7 @@ def test_a_report_into_a_pipe_does_not_load_the_console_of_rich(shop: Path) -> N
         assert done.stdout.split()[-1] == "False", done.stdout + done.stderr
 
 
+@pytest.mark.integration
 def test_long_errors_wrap_without_splitting_commands(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -710,6 +710,7 @@ def test_prompts_work_in_a_real_terminal(tmp_path: Path, monkeypatch: pytest.Mon
 KPTFILE = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: {}\n"
 
 
+@pytest.mark.integration
 def test_prompt_shows_no_secret_values(tmp_path: Path) -> None:
     sides = []
     for side, value in (("original", "before"), ("upstream", "theirs"), ("local", "mine")):

@@ -13,6 +13,7 @@ from tests.support.program import Run
 PAGE = Path(__file__).parents[2] / "docs" / "cli.md"
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("kind", SCHEMAS)
 def test_schemas_are_valid_and_listed(kind: str) -> None:
     schema = SCHEMAS[kind]

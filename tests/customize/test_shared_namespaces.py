@@ -59,6 +59,7 @@ def outcome(text, **others):
     return yaml.safe_load(tree.read("a.yaml"))["metadata"]["namespace"], warns
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("rules", "expected"),
     [
@@ -78,6 +79,7 @@ def test_a_role_and_its_binding_follow_what_the_role_names(rules, expected):
     assert outcome(BINDING, role=role(*rules)) == (expected[0], False)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("row", profiles.rows("customize", "selector"), ids=lambda r: r["kinds"][0])
 @pytest.mark.parametrize(
     ("labels", "expected"),
@@ -106,6 +108,7 @@ def test_a_monitor_stays_with_the_service_that_it_selects():
     assert outcome(MONITOR, service=service(app="gauge")) == MOVES
 
 
+@pytest.mark.integration
 def test_what_belongs_together_stays_together_in_any_order():
     chance = random.Random(1)
     for _ in range(20):

@@ -56,6 +56,7 @@ def test_explain_knows_every_error_and_every_rule() -> None:
     } | {rule.value for rule in Rule}
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("term", "words"),
     [

@@ -35,6 +35,7 @@ def anchors(page: Path) -> set[str]:
     return {re.sub(r"\s+", "-", title) for title in plain}
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("page", [ROOT / "README.md", *PAGES], ids=lambda page: page.stem)
 def test_every_link_and_anchor_exists(page: Path) -> None:
     for link in LINK.findall(FENCE.sub("", page.read_text())):

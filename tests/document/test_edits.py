@@ -212,6 +212,7 @@ COMMENTS = [
 ]  # fmt: skip
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("text", "make", "result"), VALUES + DELETIONS + INSERTIONS + ORDERS + COMMENTS
 )

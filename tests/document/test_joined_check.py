@@ -44,6 +44,7 @@ def values_in(text: str) -> list[str] | None:
         return None
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("seed", range(8))
 def test_lost_or_added_document_separator_is_detected(seed: int) -> None:
     chance = random.Random(seed)
@@ -65,6 +66,7 @@ def test_lost_or_added_document_separator_is_detected(seed: int) -> None:
     assert count > 5
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("seed", range(8))
 def test_random_files_pass_unless_corrupted(seed: int) -> None:
     chance = random.Random(seed)

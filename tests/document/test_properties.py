@@ -180,6 +180,7 @@ def test_few_edits_need_a_fallback_writer(monkeypatch: pytest.MonkeyPatch) -> No
     assert needed / total < 0.003, f"{needed} of {total}"
 
 
+@pytest.mark.integration
 def test_typed_values_survive_a_round_trip_through_text() -> None:
     """What is rendered from data reads back as the same data."""
     document = Document("a: 1\n")

@@ -340,6 +340,7 @@ def test_setter_values_are_used_verbatim(place: str) -> None:
     assert b"  v: v1.10-0755-true # kpt-set" in change.after.content
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", CASES)
 def test_builtin_function_sets_its_target_fields(name: str) -> None:
     pipeline, diff, config = CASES[name]

@@ -48,6 +48,7 @@ def annotating_package(steps, resources, **fields):
     return files, files | rendered
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("seed", range(10))
 def test_a_copy_counts_as_rendered_with_or_without_the_output_in_a_steps_own_config(seed):
     random = Random(seed)

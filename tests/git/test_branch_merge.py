@@ -8,6 +8,7 @@ from pkgupdate.merge.sides import Sides
 HEAD = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\ndata:\n"
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("original", "theirs", "ours"),
     [

@@ -99,6 +99,7 @@ def test_github_action_is_a_composite_action() -> None:
     assert set(action["inputs"]) >= {"packages", "branch"}
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("follows", "locked", "fits"),
     [

@@ -132,6 +132,7 @@ def merge_by_file(tmp_path, monkeypatch, capsys, processes):
     return merge
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("move", MOVES)
 def test_an_update_has_the_cells_of_the_table(move):
     assert row(move, update) == CELLS[move][: len(CASES)]

@@ -83,6 +83,7 @@ def listing(files, *entries):
     return files | {"keep.yaml": "kind: Namespace\n", "kustomization.yaml": f"resources:\n{lines}"}
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("order", [list, reversed], ids=["theirs renames", "ours renames"])
 @pytest.mark.parametrize(("file", "entry"), [("a.yaml", "a.yaml"), ("extra/a.yaml", "extra")])
 def test_a_resource_that_one_branch_deletes_and_one_renames_stays_open(resolve, order, file, entry):
@@ -105,6 +106,7 @@ def shop(replicas, variable="DB_URL", config="web"):
     return f"{text}---\n{settings(config)}" if config else text
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("is_swapped", [False, True])
 @pytest.mark.parametrize(("item", "new_name"), [("variable", "DATABASE_URL"), ("config", "site")])
 def test_a_deleted_item_that_seems_renamed_is_asked_beside_a_collision(

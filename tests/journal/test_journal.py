@@ -331,6 +331,7 @@ def test_unwritable_state_folder_is_an_error(
     assert caught.value.code == "state-unusable" and snapshot(root) == before
 
 
+@pytest.mark.integration
 def test_concurrent_update_waits_then_reports_the_lock(root: Path) -> None:
     entered, leave = threading.Event(), threading.Event()
 

@@ -315,6 +315,7 @@ def test_dependent_subpackage_merges_its_name() -> None:
     assert merge_kptfile(original, upstream, original, is_root=False).text == upstream
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("text", ["pipeline: []", "pipeline: x", "pipeline: {mutators: {a: 1}}"])
 @pytest.mark.parametrize("other", ["pipeline: {mutators: [1, x]}", "pipeline:", "x: 1"])
 def test_malformed_pipelines_merge_as_ordinary_values(text: str, other: str) -> None:

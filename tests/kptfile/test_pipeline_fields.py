@@ -66,6 +66,7 @@ def test_setters_are_found_behind_a_reference(was_inline):
     assert b"env: prod" in files["values.yaml"]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("second", ["g:v1", "f:v1"])
 @pytest.mark.parametrize("added", [[], [{"image": "first:v1"}]])
 @pytest.mark.parametrize("direction", [1, -1])

@@ -58,6 +58,7 @@ def test_a_replacement_names_the_setting_that_avoids_it():
     assert "pipelineFallback: align" in collision.note
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("local", "expected"),
     [

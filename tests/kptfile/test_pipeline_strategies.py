@@ -39,6 +39,7 @@ def parsed(files):
     return {path: list(yaml.safe_load_all(content)) for path, content in files.items() if content}
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
 def test_package_case_merges_without_collisions(case):
     _, collisions, files = merge(*(files_in(case / s) for s in ("original", "upstream", "local")))
@@ -80,6 +81,7 @@ SERVICES = {"selectors": [{"kind": "Service"}]}
 NAMED = labels(a="1") | {"name": "n"}
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("is_upstream", [True, False])
 @pytest.mark.parametrize(
     ("old", "new", "others"),
@@ -139,6 +141,7 @@ def test_replacement_reports_a_lost_order_and_a_lost_repetition():
     assert repetition.path == ("pipeline", "mutators", 3)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("upstream", "local"),
     [

@@ -58,6 +58,7 @@ def randomly_edited(chance, new_step):
     return "".join(letters)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("seed", seeds(1000, default=60))
 def test_choosing_local_equals_local_winning_and_no_comment_changes_steps(seed):
     chance = random.Random(seed)

@@ -18,6 +18,7 @@ def random_selectors(random, keys):
     return [selector() for _ in range(random.randrange(3))]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("keys", [KEYS, KEYS[:2]], ids=["unknown keys", "known keys"])
 def test_the_real_selection_lies_between_sure_and_possible(keys):
     for seed in range(500):

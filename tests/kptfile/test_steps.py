@@ -82,6 +82,7 @@ def test_a_new_source_of_a_config_needs_only_a_row(monkeypatch, role, field, con
     assert b"080" in render(files).applied_to(files).read("db/web.yaml")
 
 
+@pytest.mark.integration
 def test_only_the_table_names_the_fields_of_a_config():
     writers = {"functions/invocation.py", "profiles/kpt_writes.py"}  # they imitate kpt's output
     fields = {"configMap", *CONFIG_LOCATION}

@@ -48,6 +48,7 @@ def read_ini(text: str) -> dict:
 both_ways = pytest.mark.parametrize("embedded", [False, True], ids=["file", "string"])
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
 def test_addition_case_gives_the_expected_result(case: Path) -> None:
     settings = json.loads((case / "case.json").read_text())
@@ -65,6 +66,7 @@ def test_addition_case_gives_the_expected_result(case: Path) -> None:
 SOURCE = "{repoURL: https://git.example/app, ref: values, targetRevision: %s}"
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("upstream", "local", "warns"),
     [
@@ -112,6 +114,7 @@ def test_warning_shows_no_secret(name: str, form: str, item: str | None) -> None
     assert "hunter2" not in merged.warnings[0] + merged.notes
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("key", "shorter", "longer", "combines"),
     [
@@ -168,6 +171,7 @@ def test_merge_driver_warns_of_a_key_that_both_branches_add(tmp_path, monkeypatc
 APART = "[main]\n<L>a=1\nb=2\nc=3\n<U>\n[other]\nlimit=1\n"
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", ["my.cnf", "setup.cfg", "app.conf", "app.service", "settings"])
 @pytest.mark.parametrize("winner", ["upstream", "local"])
 @both_ways
@@ -233,6 +237,7 @@ def test_option_added_on_both_sides_is_kept_once(embedded: bool) -> None:
     assert not merged.collisions + merged.warnings
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("name", "form", "upstream", "local", "warns"),
     [
@@ -262,6 +267,7 @@ FILTER = "[FILTER]\n    Name %s\n    Match *\n    Remove %s\n\n"
 ZONE = "%s:53 {\n    forward . 10.0.0.1\n}\n"
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("name", "form", "upstream", "local", "warns"),
     [
@@ -296,6 +302,7 @@ def test_new_option_stays_above_the_other_sides_new_section() -> None:
     assert read_ini(merged.text) == {"a": {"b": "1", "c": "1"}, "own": {"d": "1"}}
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("name", "form", "upstream", "local"),
     [
@@ -316,6 +323,7 @@ def test_other_insertions_at_one_point_collide(name, form, upstream, local, embe
     assert len(added(name, form, upstream, local, embedded=embedded).collisions) == 1
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("original", "upstream", "local", "expected"),
     [
@@ -431,6 +439,7 @@ def test_equal_repeats_before_and_after_the_setting_are_reported(style, sides) -
     assert [w.split()[0] for w in merged.warnings] == ["possible-duplicate"]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("sides", [*permutations(["b1 c1 d1", "a1 b1 c1 d1 a2"])], ids=str)
 @pytest.mark.parametrize("style", SETTINGS)
 def test_repeat_of_a_setting_that_the_other_side_deletes_is_reported(style, sides) -> None:
@@ -452,6 +461,7 @@ def pod_with_ports(ports: str) -> str:
     return f"{head}  - name: a\n    ports:\n{items}"
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("upstream", "local", "warnings"),
     [

@@ -65,6 +65,7 @@ def run(case: Case) -> tuple[str, list[Merged]]:
     return "---\n".join(m.text for m in merged), merged
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("case", cases("merges/*/[CFTLK]*"))
 def test_bug_report_case_gives_the_expected_result(case: Case) -> None:
     text, merged = run(case)
@@ -110,6 +111,7 @@ def test_pipeline_example_gives_the_expected_result(case: Case) -> None:
     assert Document(text).data == Document(case.expected()[0]).data
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("case", cases("merges/*/[CFTLK]*") + cases("pipeline/*/"))
 def test_second_merge_changes_nothing(case: Case) -> None:
     text, _ = run(case)

@@ -148,6 +148,7 @@ VALUES = [
 ]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     "before", ["", "1", "'x'", "{}", "[]", "|\n    some\n    text", "a\n    b"]
 )

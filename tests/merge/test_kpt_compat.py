@@ -191,6 +191,7 @@ def package_outcome(sides: list[Files], *, kpt_compat: bool = False) -> list[tup
     return [(d.rule.value, d.kind) for d in merged.decisions] + after
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", Refinements._fields)
 def test_each_refinement_can_be_disabled(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     if name == "fills_setters":

@@ -49,6 +49,7 @@ def setters_of(section: str) -> list[Setters]:
     return [Setters(local, merged)]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(("example", "section"), examples())
 def test_documented_example_gives_the_documented_result(
     example: dict[str, str], section: str

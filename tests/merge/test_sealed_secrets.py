@@ -21,6 +21,7 @@ def sealed(name="db", namespace="shop", scope="", **entries):
 RESEALED = {"password": "AgB1", "user": "AgB2"}
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("moved_side", ["upstream", "local"])
 @pytest.mark.parametrize(
     ("scope", "change", "collides"),

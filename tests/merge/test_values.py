@@ -194,6 +194,7 @@ CASES = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", CASES)
 def test_field_merge_gives_the_expected_text(name: str) -> None:
     original, upstream, local, expected, kinds = CASES[name]

@@ -15,6 +15,7 @@ def test_chart_label_keeps_its_spelling(local, merged, kind):
     assert [decision.kind for decision in result.decisions] == [kind]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("before", "after", "collides"),
     [

@@ -15,6 +15,7 @@ def texts(form: str, values: str) -> list[str]:
     return [form.format(*value.split("|")) + "\n" for value in values.split()]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("form", "values"),
     [
@@ -50,6 +51,7 @@ def test_the_higher_version_keeps_the_local_spelling(form: str, values: str) -> 
     assert merge_yaml(*sides, policy=NEWER).text == result
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("form", "values"),
     [
@@ -83,6 +85,7 @@ def test_a_mirror_gets_the_higher_tag(tags: tuple[int, int]) -> None:
     assert merge_yaml(*sides, policy=NEWER).text == "image: mirror.corp/a/b:3\n"
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("form", ["image: {}", "args:\n- --image={}"])
 @pytest.mark.parametrize("mirror", ["mirror.corp", "mirror.corp:5000"])
 @pytest.mark.parametrize(("theirs", "ours"), [("", "v"), ("v", "")])

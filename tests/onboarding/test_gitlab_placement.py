@@ -39,6 +39,7 @@ SWITCH = [
 ]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("main", "kind"),
     [
@@ -83,6 +84,7 @@ def test_a_request_from_the_default_branch_keeps_its_pipeline(tmp_path, main, is
     assert evaluate(rule["if"], request._replace(variables=variables)) is Answer.of(is_checked)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("include", ["ci/a.yml", "[{local: /ci/a.yml}]", "ci/*.yml", "'**.yml'"])
 def test_jobs_and_stages_come_from_local_includes(tmp_path, include):
     first = "include: ci/b.yml\nstages: [validate, rollout]\n"

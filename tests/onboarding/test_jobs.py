@@ -49,6 +49,7 @@ def gitlab_plan(folder, text, programs=()):
     return plan_jobs(folder, "gitlab", REQUIREMENT, programs)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("programs", [[], list(PROGRAMS)])
 def test_workflows_pass_githubs_schema(tmp_path, programs):
     texts = plan_jobs(tmp_path, "github", REQUIREMENT, programs).texts
@@ -60,6 +61,7 @@ def test_workflows_pass_githubs_schema(tmp_path, programs):
         assert {"run": f'pip install --quiet "{REQUIREMENT}"'} in job["steps"]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", PIPELINES)
 def test_gitlab_jobs_are_appended_once_in_a_stage_that_exists(tmp_path, name):
     old = PIPELINES[name]

@@ -9,6 +9,7 @@ from pkgupdate.onboarding.renovate import renovate_advice
 PACKAGES = [SimpleNamespace(folder="prod/flux-system", files=["gotk.yaml"])]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
 @pytest.mark.parametrize(
     ("config", "is_ignored"),

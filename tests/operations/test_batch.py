@@ -4,6 +4,8 @@ import multiprocessing
 import os
 from pathlib import Path
 
+import pytest
+
 from pkgupdate.operations import batch
 from pkgupdate.package import workers
 from pkgupdate.planning.repositories import Repositories
@@ -11,6 +13,7 @@ from pkgupdate.planning.update_options import PackageSettings, RunOptions, Updat
 from pkgupdate.upstream import cache
 
 
+@pytest.mark.integration
 def test_workers_use_the_temporary_cache_that_their_parent_removes(tmp_path, monkeypatch):
     """The repository of a release asset, for example, is first opened in a worker."""
     read_only = tmp_path / "read-only"

@@ -240,6 +240,7 @@ def collided() -> list:
     return [d for d in merge_yaml(ORIGINAL, UPSTREAM, LOCAL).decisions if d.kind is Kind.COLLISION]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("answers", "edited", "expected"),
     [

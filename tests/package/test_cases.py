@@ -27,6 +27,7 @@ def load(folder: Path) -> MemoryTree:
     return MemoryTree(files)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     "folder", sorted(CASES.glob("merges/packages/P*")), ids=lambda folder: folder.name
 )

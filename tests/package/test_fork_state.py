@@ -71,6 +71,7 @@ def test_removing_the_setter_of_a_rendered_name_collides() -> None:
     assert not merge(package("audit"), upstream, package("audit"))[1]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("top", ["# ours\n", "# ours\n\n", "# ours\n---\n", "---\n# ours\n"])
 @pytest.mark.parametrize("licence", ["", "# Copyright\n"])
 @pytest.mark.parametrize("target", ["all.yaml", "a.yaml", "b.yaml"])

@@ -27,6 +27,7 @@ def package(names, prefix):
     return {path: text.encode() for path, text in files.items()}
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("prefixes", list(product(["", "./"], repeat=3)), ids=repr)
 @pytest.mark.parametrize("change", CHANGES)
 def test_each_file_is_listed_once(change, prefixes):

@@ -96,6 +96,7 @@ def states(files: Files) -> Files:
     return after(files, PackageMerge([], [], Stats()))
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", CONTESTS)
 def test_every_collision_can_be_decided(name: str) -> None:
     original, upstream, local, if_upstream, if_local, default = CONTESTS[name]
@@ -136,6 +137,7 @@ CHANGES: dict[str, tuple[Files, Files]] = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", CHANGES)
 def test_protection_and_scope_withhold_every_kind_of_change(name: str) -> None:
     original, upstream = CHANGES[name]
@@ -221,6 +223,7 @@ def test_file_in_a_locally_renamed_folder_is_protected_by_both_paths(path: str) 
     assert result.changes == []
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", ["ConfigMap/a", "ConfigMap/mine", "a.yaml", "mine/a.yaml"])
 def test_a_protected_resource_is_known_by_all_its_names(name: str) -> None:
     comment = "metadata: # kpt-merge: /a"

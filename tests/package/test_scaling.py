@@ -26,6 +26,7 @@ def test_one_changed_file_of_many_is_taken_without_parsing() -> None:
     assert result.stats.documents_parsed == 0
 
 
+@pytest.mark.integration
 def test_merge_comments_do_not_make_a_file_changed() -> None:
     original = package(1000)
     upstream = original | {"0500.yaml": resource("r500", 'data:\n  A: "2"\n')}
@@ -39,6 +40,7 @@ def test_merge_comments_do_not_make_a_file_changed() -> None:
     assert result.stats.documents_parsed == 0
 
 
+@pytest.mark.integration
 def test_only_the_document_that_both_sides_changed_is_parsed() -> None:
     texts_of = [resource(f"r{i}", "data:\n  A: a\n  B: b\n") for i in range(300)]
     original: Files = {"all.yaml": "---\n".join(texts_of)}

@@ -26,6 +26,7 @@ FETCHED: Files = {
 BEFORE: Files = ROOT | SUB | DEEP
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("original", "upstream", "local", "expected", "kinds"),
     [
@@ -230,6 +231,7 @@ def test_locks_are_never_mixed() -> None:
     assert [d.path for d in collisions(result)] == [("upstream", "git")]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("kind", ["Service", "ConfigMap"])
 @pytest.mark.parametrize("new", [{}, {"all/Kptfile": kptfile("all")}, {"y/Kptfile": kptfile("y")}])
 def test_edits_follow_resources_out_of_a_split_package(kind: str, new: Files) -> None:

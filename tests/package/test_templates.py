@@ -14,7 +14,6 @@ from pkgupdate.api import merge_package, merge_yaml
 from pkgupdate.merge.decisions import Kind, Subject
 from pkgupdate.merge.policy import Policy, Target
 from tests.support.conda_programs import program
-from tests.support.integration import staged_seeds
 
 WEB = """\
 apiVersion: apps/v1
@@ -79,6 +78,7 @@ def is_by_line(result):
     return any(d.subject is Subject.FILE and not d.check for d in result.decisions)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", ["web.yaml", "web.yml.j2", "web.tmpl", "web.yaml.template"])
 @pytest.mark.parametrize(
     "expression",
@@ -103,6 +103,7 @@ def test_local_expression_wins_a_collision(name, expression):
     assert collision.local in (expression, expression[1:-1])
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("before", "after"),
     [
@@ -176,6 +177,7 @@ def test_secret_values_in_a_template_are_marked():
     assert collision.is_secret
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     "local",
     [
@@ -241,6 +243,7 @@ def test_checks_run_on_templates(name):
     assert [warning.check for warning in result.warnings] == ["dangling-reference"]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("upstream", "local"),
     [
@@ -336,7 +339,8 @@ def write_package(resources, conditions=(), expressions=()):
     return "---\n".join(documents)
 
 
-@pytest.mark.parametrize("seed", staged_seeds(60))
+@pytest.mark.integration
+@pytest.mark.parametrize("seed", range(60))
 @pytest.mark.sweep(15)
 def test_random_templates_keep_every_tag_and_render_as_intended(seed):
     rng = random.Random(seed)
@@ -367,6 +371,7 @@ def test_random_templates_keep_every_tag_and_render_as_intended(seed):
         assert actual == expected
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", ["web.yaml", "web.yaml.j2"])
 @pytest.mark.parametrize(
     ("upstream", "local", "warns"),
@@ -414,6 +419,7 @@ def test_conditional_item_that_upstream_rewrote_is_not_silently_unconditional(re
     assert web["spec"]["template"]["spec"]["containers"][0]["env"] == [{"name": "A", "value": "a"}]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("trim_blocks", [True, False])
 @pytest.mark.parametrize(
     "local",

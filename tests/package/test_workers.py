@@ -173,6 +173,7 @@ def test_workers_merge_a_package_edited_throughout(worker_pids: list[int], numbe
     assert len(worker_pids) == number - 1
 
 
+@pytest.mark.integration
 def test_workers_give_the_same_report(worker_pids: list[int]) -> None:
     original, upstream, _ = edited(20)
     result = merge(original, upstream, original)
@@ -183,6 +184,7 @@ def test_workers_give_the_same_report(worker_pids: list[int]) -> None:
     assert worker_pids and all(decision.path for decision in alone)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("worker_fails", [False, True])
 def test_schema_check_in_a_worker_gives_the_same_warnings(monkeypatch, worker_pids, worker_fails):
     local = {"crd.yaml": OLD, "a.yaml": database("{mode: a}")}
@@ -203,6 +205,7 @@ def test_schema_check_in_a_worker_gives_the_same_warnings(monkeypatch, worker_pi
     assert worker_pids and bool(runs_in_parent) is worker_fails
 
 
+@pytest.mark.integration
 def test_workers_handle_unmergeable_files(worker_pids: list[int]) -> None:
     versions = edited(20)
     for number, files in enumerate(versions):
@@ -215,6 +218,7 @@ def test_workers_handle_unmergeable_files(worker_pids: list[int]) -> None:
     assert len(worker_pids) == 2  # the files make the merge begin again
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("first_has_list", [True, False])
 def test_package_crds_apply_in_workers(first_has_list: bool) -> None:
     package = widgets(20, first_has_list)
@@ -252,12 +256,14 @@ def waiting_parent(merges: int) -> Iterator[list[str]]:
         yield merged
 
 
+@pytest.mark.integration
 def test_crds_are_loaded_before_workers_start() -> None:
     with with_workers(), waiting_parent(30) as merged:
         merge(*widgets(60))
     assert len(merged) < 40  # most were merged by the copy, and not again here
 
 
+@pytest.mark.integration
 def test_crd_needed_by_a_worker_is_loaded_by_the_parent() -> None:
     package = widgets(20, first_has_list=False)
     for files in package:
@@ -350,6 +356,7 @@ def test_killed_worker_returns_no_results() -> None:
     assert all(done[item] == item * item for item in done)
 
 
+@pytest.mark.integration
 def test_results_sent_before_a_worker_is_killed_stay_intact(worker_pids: list[int]) -> None:
     meet = rendezvous(2)
 
@@ -393,6 +400,7 @@ def test_a_result_that_does_not_load_costs_only_its_own_item(worker_pids: list[i
     assert all(result == item for item, result in done.items())
 
 
+@pytest.mark.integration
 def test_killed_worker_does_not_change_the_result(
     worker_pids: list[int], monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -411,6 +419,7 @@ def test_killed_worker_does_not_change_the_result(
     assert len(worker_pids) == 2
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("fault", [OSError, MemoryError, RecursionError, SystemExit])
 def test_work_that_fails_only_in_workers_is_redone_by_the_parent(
     monkeypatch: pytest.MonkeyPatch, fault: type[BaseException]
@@ -429,6 +438,7 @@ def test_work_that_fails_only_in_workers_is_redone_by_the_parent(
         assert_same(merge(*package), alone)
 
 
+@pytest.mark.integration
 def test_first_failing_item_determines_the_error(monkeypatch: pytest.MonkeyPatch) -> None:
     original = UnitMerger.merge_resource
 
@@ -449,6 +459,7 @@ def test_unpicklable_worker_results_are_omitted() -> None:
     assert 0 < len(done) < 100  # those of this process
 
 
+@pytest.mark.integration
 def test_interrupt_stops_workers_that_would_never_finish() -> None:
     meet = rendezvous(3)
 

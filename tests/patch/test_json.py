@@ -87,6 +87,7 @@ def versions(seed: int) -> tuple[Any, Any]:
     return original, shapes.complete(shapes.changed(rng, original, shape), api_version, kind)
 
 
+@pytest.mark.integration
 @settings(max_examples=rounds(200, default=50), deadline=None)
 @given(st.integers(0, 2**32))
 def test_created_patch_reproduces_the_modified_document(seed: int) -> None:

@@ -66,6 +66,7 @@ def test_missing_annotation_gives_no_original(resource: Any) -> None:
     assert Annotator().plain(resource) == resource
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     "value",
     [

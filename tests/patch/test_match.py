@@ -93,6 +93,7 @@ def test_unchanged_object_is_in_sync(kind: str) -> None:
     assert (found.state, found.changes, found.patch) == (State.IN_SYNC, (), None)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("kind", KINDS)
 def test_unchanged_object_is_in_sync_with_last_applied(kind: str) -> None:
     desired, live = load(kind)
@@ -103,6 +104,7 @@ def test_unchanged_object_is_in_sync_with_last_applied(kind: str) -> None:
     assert compare(desired, live).state is State.IN_SYNC
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("kind", KINDS)
 def test_every_changed_field_is_found(kind: str) -> None:
     desired, live = load(kind)
@@ -114,6 +116,7 @@ def test_every_changed_field_is_found(kind: str) -> None:
     assert missed == []
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("kind", KINDS)
 def test_every_field_changed_in_the_cluster_is_found(kind: str) -> None:
     desired, live = load(kind)
@@ -128,6 +131,7 @@ def test_every_field_changed_in_the_cluster_is_found(kind: str) -> None:
     assert missed == []
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("kind", KINDS)
 def test_removing_any_applied_field_is_detected_as_drift(kind: str) -> None:
     desired, live = load(kind)

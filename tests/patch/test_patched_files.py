@@ -222,6 +222,7 @@ def as_text(data: Any) -> str:
     return "\n".join(block_lines(from_plain(data))) + "\n"
 
 
+@pytest.mark.integration
 @settings(max_examples=rounds(100, default=25), deadline=None)
 @given(st.integers(0, 2**32))
 def test_write_back_round_trips(seed: int) -> None:
@@ -231,6 +232,7 @@ def test_write_back_round_trips(seed: int) -> None:
     assert json_equal(kubernetes_data(Document(text).data), wanted)
 
 
+@pytest.mark.integration
 @settings(max_examples=rounds(100, default=25), deadline=None)
 @given(st.integers(0, 2**32), st.sampled_from(["", "example.com/"]), st.booleans())
 def test_local_patches_reproduce_the_local_values(seed: int, group: str, nulls: bool) -> None:

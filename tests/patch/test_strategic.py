@@ -276,6 +276,7 @@ def random_versions(seed: int) -> tuple[Any, Any, Any, Any]:
     return original, modified, current, SCHEMAS.for_resource(api_version, kind)
 
 
+@pytest.mark.integration
 @settings(max_examples=rounds(300, default=75), deadline=None)
 @given(SEEDS)
 def test_created_patch_reproduces_the_modified_resource(seed: int) -> None:
@@ -285,6 +286,7 @@ def test_created_patch_reproduces_the_modified_resource(seed: int) -> None:
     assert strategic.create_two_way(modified, modified, schema) == {}
 
 
+@pytest.mark.integration
 @settings(max_examples=rounds(200, default=50), deadline=None)
 @given(SEEDS)
 def test_three_way_equals_two_way_if_live_equals_original(seed: int) -> None:

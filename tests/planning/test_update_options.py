@@ -45,6 +45,7 @@ def owners(setting):
     return [owner for owner, load in loaders.items() if load(base) != load(changed)]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     "setting",
     [s for s in SETTINGS if s.name not in OF_THE_PROCESS | CHOOSES_THE_OPERATION],

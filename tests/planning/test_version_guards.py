@@ -79,6 +79,7 @@ def choose(upstream, lock, request=BOT, *, follows=None, days=0, **settings):
     return choose_version(upstream, package, settings, request)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("versions", "days", "expected"),
     [
@@ -237,6 +238,7 @@ def test_a_ref_that_matches_nothing_is_an_error(upstream):
         choose(upstream, "v1.0.0", BOT._replace(ref="^9"))
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("ref", "at", "target", "is_downgrade"),
     [

@@ -21,6 +21,7 @@ def test_generic_module_names_no_kubernetes_type(file):
     assert not types & set(re.findall(r"\w+", file.read_text()))
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("file", sorted(PROGRAM.glob("profiles/*.toml")), ids=lambda f: f.name)
 def test_every_profile_row_names_its_source(file):
     rows = [row for table in tomllib.loads(file.read_text()).values() for row in table]
@@ -28,6 +29,7 @@ def test_every_profile_row_names_its_source(file):
     assert not [row for row in rows if not row.get("source")]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("file", sorted(PROGRAM.glob("profiles/*.toml")), ids=lambda f: f.name)
 def test_a_profile_is_the_same_if_it_is_parsed_table_by_table(file):
     assert dict(profiles.load(file.stem)) == tomllib.loads(file.read_text())

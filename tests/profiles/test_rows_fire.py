@@ -60,6 +60,7 @@ def checks(original, upstream, local=None):
     return {warning.check for warning in merge(*files).warnings}
 
 
+@pytest.mark.integration
 @every_row("removed_apis", "removed")
 def test_a_removed_api_warns(row):
     for version, kinds in row["versions"].items():
@@ -78,6 +79,7 @@ def test_removing_a_resource_with_data_warns(kind):
     assert checks({"a": resource(kind)}, {}) == {"destructive-removal"}
 
 
+@pytest.mark.integration
 @every_row("lifecycle", "immutable")
 def test_changing_an_immutable_field_warns(row):
     exempt_unless = [c.removeprefix("!") for c in row.get("unless", ()) if c.startswith("!")]
@@ -103,6 +105,7 @@ def referrer(row, at):
     return fulfil(data, [f"{at}.{condition}" for condition in row.get("when", ())])
 
 
+@pytest.mark.integration
 @every_row("references", "reference")
 def test_a_reference_that_loses_its_target_warns(row):
     target = resource(row.get("to", "Target"), "two", **POD)
@@ -124,6 +127,7 @@ def test_a_generated_resource_is_a_target(row):
     assert "dangling-reference" not in checks(original, {}, original | local | {"g": generator})
 
 
+@pytest.mark.integration
 @every_row("item_references", "item")
 def test_a_reference_to_a_removed_item_is_reported(row):
     def document(*names, **more):
@@ -142,6 +146,7 @@ def test_a_reference_to_a_removed_item_is_reported(row):
 
 
 # Such edits of one RBAC rule collide instead. test_permissions.py has the examples for roles.
+@pytest.mark.integration
 @pytest.mark.parametrize(
     "row", [row for row in profiles.rows("permissions", "grant") if "Role" not in row["kinds"]]
 )
@@ -164,6 +169,7 @@ def violations(example, rows):
     return set(combinations._find_violations(manifest, rows))
 
 
+@pytest.mark.integration
 @every_row("validation", "rules")
 def test_a_validation_row_rejects_its_example(row):
     rows = profiles.rows("validation", "rules")

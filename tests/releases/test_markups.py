@@ -52,6 +52,7 @@ def in_every_place(body):
     yield NotesDocument(CHART_CHANGES, None, f"# 1.3.1\n\n{body}")
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("heading", HEADINGS)
 def test_every_form_of_a_section_has_the_same_items(heading):
     for form in LISTS:
@@ -61,6 +62,7 @@ def test_every_form_of_a_section_has_the_same_items(heading):
             assert items(document) == ITEMS, document
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(("box", "above"), [*product(BOXES, ["", "## Breaking changes\n\n"])])
 def test_a_warning_box_has_them_too_and_ends(box, above):
     after = "" if above else "Thanks to all."
@@ -68,6 +70,7 @@ def test_a_warning_box_has_them_too_and_ends(box, above):
         assert items(document) == ITEMS, document
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("path", "text"),
     [
@@ -165,6 +168,7 @@ def test_a_renumbered_guide_and_a_chart_that_keeps_its_changes_have_no_news():
     assert items(NotesDocument(CHART_CHANGES, None, f"## 1.3.1\n{changes}", previous=changes)) == []
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("is_newest_first", [True, False])
 @pytest.mark.parametrize("knows_old", [True, False])
 def test_only_the_end_of_a_long_changelog_is_parsed(monkeypatch, is_newest_first, knows_old):

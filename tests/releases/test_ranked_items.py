@@ -31,6 +31,7 @@ def ranked(*entries, before=PLAIN, after=None, is_chart=False):
     return [*warnings, *mentions]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("entries", [*combinations(UNRELATED, 1), *combinations(UNRELATED, 2)])
 def test_an_item_that_seems_unrelated_is_kept_only_if_there_is_no_other(entries):
     assert [item.seems_unrelated for item in ranked(*entries)] == [True] * len(entries)

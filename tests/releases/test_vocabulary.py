@@ -15,6 +15,7 @@ def matches(pattern, text):
     return bool(re.search(expanded(pattern), text, re.IGNORECASE))
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(("meaning", "row"), ROWS, ids=[row["example"] for _, row in ROWS])
 def test_a_phrase_decides_its_example(meaning, row):
     example = row["example"]

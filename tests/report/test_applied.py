@@ -35,6 +35,7 @@ def board(name: str, unit: str, lines: int) -> str:
     )
 
 
+@pytest.mark.integration
 def test_changed_dashboards_in_a_long_list_are_named() -> None:
     head = LIST
     old = head + board("a", "s", 20_000) + board("old", "s", 3)
@@ -142,6 +143,7 @@ def whole(resource: str, old: object, new: object, note: str = "") -> Decision:
     return decision("", old, new, resource)._replace(subject=Subject.RESOURCE, note=note)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("number", [1, 20, 500])
 @pytest.mark.parametrize("form", [render_text, render_markdown])
 def test_changes_are_ordered_by_importance(form: Callable[..., str], number: int) -> None:
@@ -160,6 +162,7 @@ def test_changes_are_ordered_by_importance(form: Callable[..., str], number: int
     assert not re.search(r"  [-+~] .*  [-+~] ", text)
 
 
+@pytest.mark.integration
 def test_long_report_keeps_runtime_settings_and_removed_fields() -> None:
     def crd(name, *fields):
         properties = "".join(f"          {field}:\n            type: string\n" for field in fields)

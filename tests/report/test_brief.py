@@ -288,6 +288,7 @@ def shop(tmp_path_factory: pytest.TempPathFactory) -> Report:
     return make_report("update", merged.decisions, merged.changes)
 
 
+@pytest.mark.integration
 def test_update_of_46_resources_fits_on_one_page(shop: Report) -> None:
     assert sum(text.count("\nkind: ") for text in upstream_package().values()) >= 46
     lines = render_text(shop, width=100).split("\n")
@@ -296,6 +297,7 @@ def test_update_of_46_resources_fits_on_one_page(shop: Report) -> None:
     assert len(render_markdown(shop)) < 30_000
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("form", [render_text, render_markdown])
 def test_every_upstream_change_has_a_description(shop: Report, form: Callable[..., str]) -> None:
     """The last word of what each edit brings is there, as it stands in the new file."""
@@ -309,6 +311,7 @@ def test_every_upstream_change_has_a_description(shop: Report, form: Callable[..
             assert word in text or is_key, line
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("width", [40, 60, 80, 100, 200])
 def test_no_line_is_wider_than_the_terminal(shop: Report, width: int) -> None:
     for verbose in (False, True):
@@ -323,6 +326,7 @@ def test_colour_changes_nothing_but_colour(shop: Report) -> None:
     assert re.sub(r"\x1b\[[\d;]{1,4}m", "", painted) == render_text(shop)
 
 
+@pytest.mark.integration
 def test_verbose_report_does_not_suggest_verbose() -> None:
     found = [decision(f"spec.f{n}.g{m}", 1, 2, f"v1/A/a{n}") for n in range(70) for m in range(12)]
     text = render_text(make_report("update", found, []), verbose=True)
@@ -484,6 +488,7 @@ def test_a_line_of_a_text_is_shown_without_its_indentation(number: int) -> None:
     assert any(line.endswith((beside, f"original  {values[0]}")) for line in shown)
 
 
+@pytest.mark.integration
 def test_every_collision_has_its_three_values_however_many_there_are() -> None:
     text = render_text(collided(300))
     assert text.startswith(
@@ -498,6 +503,7 @@ def test_every_collision_has_its_three_values_however_many_there_are() -> None:
     assert len(text) < 30_000
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("form", [render_text, render_markdown])
 @pytest.mark.usefixtures("own_words_shown")
 def test_lost_edit_is_visible_wherever_upstream_changed_the_value(
@@ -588,6 +594,7 @@ def test_image_collisions_are_shown_before_text_collisions() -> None:
     assert "more (see `pkgupdate choose apps/p`)" in text
 
 
+@pytest.mark.integration
 def test_markdown_limits_the_listed_files_and_commits() -> None:
     old, new = (tree({f"{i:03}.txt": word for i in range(300)}) for word in ("a\n", "b\n"))
     merged = merge_trees(Sides(old, new, old), policy=Policy())

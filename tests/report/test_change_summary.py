@@ -33,6 +33,7 @@ def test_a_small_update_counts_only_versions_and_checksums():
     assert "in brief" not in text
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("field", "word"),
     [
@@ -49,6 +50,7 @@ def test_a_large_update_shows_what_runs_without_taking_room(field, word):
     assert text.count("ConfigMap") == summary(OLD, NEW).count("ConfigMap")
 
 
+@pytest.mark.integration
 def test_no_image_is_cut():
     old, new = (
         {f"{n}.yaml": deployment(f"w{n}", f"e.io/app-{n}x:{v}.{n % 9}") for n in range(60)}
@@ -75,6 +77,7 @@ def test_the_image_of_a_private_file_is_not_named():
     assert "3.4" not in short_text(report) + unfolded(report)
 
 
+@pytest.mark.integration
 def test_a_new_privileged_container_is_called_so():
     agent = "      - {name: agent, image: 'a:1', securityContext: {privileged: true}}\n"
     plain, both = {"w.yaml": deployment()}, {"w.yaml": deployment() + agent}
@@ -82,6 +85,7 @@ def test_a_new_privileged_container_is_called_so():
     assert "w.yaml: + privileged container agent" in summary(OLD, OLD | both)
 
 
+@pytest.mark.integration
 def test_samples_come_last_and_documentation_is_counted():
     def version(value):
         return {"samples/s.yaml": config_map("sample", url=value), "README.md": f"{value}\n"}
@@ -122,6 +126,7 @@ def test_changes_that_a_rule_made_are_not_called_upstreams():
     assert "Applied (2)" in short_text(make_report("update", [of_upstream, of_rule], []))
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("old", "new", "side_files"),
     [

@@ -17,6 +17,7 @@ def workloads(image, names=NAMES):
     return {f"{name}.yaml": deployment(name, image.replace("NAME", name)) for name in names}
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("upstream", "mine", "expected"),
     [
@@ -63,6 +64,7 @@ def test_the_images_line_counts_the_images_that_a_collision_names():
     assert "`api-x`, `node-x` 1.0 → 2.0 · 1 more below" in unfolded(report_of(old, new, local))
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("seed", range(20))
 @pytest.mark.usefixtures("own_words_shown")
 def test_a_lost_edit_is_never_folded_behind_one_that_stays(seed):

@@ -44,6 +44,7 @@ def test_a_changed_value_names_its_flag():
     assert "--mode a → b" in short_text(update("--x, --y, --mode, a", "--x, --y, --mode, b"))
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("render", [short_text, render_text, unfolded])
 @pytest.mark.parametrize("old", ["", "--a, --password, hunter2x"])
 def test_the_value_of_a_password_flag_stays_hidden(render, old):

@@ -39,6 +39,7 @@ PLACES = [
 ]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("render", [render_text, short_text, render_json, render_markdown])
 @pytest.mark.parametrize("kind", list(Kind))
 @pytest.mark.parametrize(("resource", "path", "value"), PLACES)
@@ -61,6 +62,7 @@ def test_no_report_shows_a_secret(render, kind: Kind, resource: str, path: str, 
         assert PEARL not in render(make_report("update", [decision], []))
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("render", [render_text, short_text, render_markdown])
 @pytest.mark.parametrize("number", [1, 20])
 def test_password_only_difference_is_reported(render, number: int) -> None:

@@ -24,6 +24,7 @@ def test_the_terminal_shows_the_value_and_markdown_only_the_field():
     assert "example.com/T0" not in render_markdown(report)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("kind", ["ConfigMap", "Secret"])
 @pytest.mark.parametrize("value", ["hunter2x", '"one\\nhunter2x\\n"', "{nested: hunter2x}"])
 def test_a_kept_password_is_masked(kind, value):
@@ -57,6 +58,7 @@ def test_a_text_that_both_sides_edited_counts_once():
     assert "1 applied, 1 of yours kept." in text
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", ["app.properties", "app.conf"])
 @pytest.mark.parametrize(("key", "shown"), [("theme", "theme=mine"), ("password", "")])
 def test_an_edit_inside_an_embedded_file_is_named_with_its_masked_line(name, key, shown):

@@ -19,6 +19,7 @@ def app(name, verbs="get", kind="Deployment"):
     return {f"{name}-{n}.yaml": json.dumps(resource) + "\n" for n, resource in enumerate(resources)}
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("new", "gain"),
     [

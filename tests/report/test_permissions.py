@@ -32,6 +32,7 @@ def allowed(rules):
     return {request for request in REQUESTS if any(rule.covers(request) for rule in rules)}
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("seed", seeds(100, default=3))
 def test_the_changes_cover_what_is_gained_and_lost(seed):
     rng = random.Random(seed)
@@ -55,6 +56,7 @@ def role_with(*groups_of_resources, labels=None):
     return {"r.yaml": yaml.safe_dump(document)}
 
 
+@pytest.mark.integration
 def test_regrouped_rules_show_only_what_is_new():
     old = role_with("configmaps", "events", "pods")
     same = report_of(old, role_with("configmaps events pods"))
@@ -71,6 +73,7 @@ def test_a_new_role_shows_what_it_allows():
     assert "*ClusterRole r:* + get on `nodes`" in unfolded(report_of(old, new))
 
 
+@pytest.mark.integration
 def test_a_new_file_with_a_role_is_named_however_many_others_there_are():
     old = {"w.yaml": deployment()}
     new = old | {f"a{number}.txt": "text" for number in range(400)} | role_with("nodes")
@@ -102,6 +105,7 @@ subjects: [{kind: Group, name: developers}]
 """
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("file", ["w.yaml", "new.yaml"])
 @pytest.mark.parametrize("others", [0, 40], ids=["listing", "summary"])
 @pytest.mark.parametrize(

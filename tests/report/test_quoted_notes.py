@@ -20,6 +20,7 @@ def test_code_keeps_its_indentation(text):
     assert "<code>a:\n  b: 1\n</code>" in MarkdownIt().render(quote(text))
 
 
+@pytest.mark.integration
 @given(st.lists(st.sampled_from(PIECES + LIVE), max_size=20).map("".join))
 def test_no_text_leaves_the_quote_or_becomes_live(text):
     quoted = quote(text)

@@ -29,6 +29,7 @@ def report_of(*versions):
     return make_report("merge", result.decisions, result.changes)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("names", [("board",), ("nodes", "pods")])
 def test_equal_collisions_appear_once_with_their_number_and_resources(render, names):
     text = render(report_of(*(boards(plugin, names=names) for plugin in ("p10", "p14", "p11"))))
@@ -37,6 +38,7 @@ def test_equal_collisions_appear_once_with_their_number_and_resources(render, na
     assert all(name in text for name in names)
 
 
+@pytest.mark.integration
 @pytest.mark.usefixtures("own_words_shown")
 def test_a_collision_with_a_different_value_keeps_its_own_line(render):
     text = render(report_of(boards("p10"), boards("p14"), boards("p11", last="p12")))
@@ -44,6 +46,7 @@ def test_a_collision_with_a_different_value_keeps_its_own_line(render):
     assert (unfolded(text).count("p11"), unfolded(text).count("p12")) == (1, 1)
 
 
+@pytest.mark.integration
 def test_equal_changes_beside_a_collision_appear_once(render):
     versions = boards("p10", title="A"), boards("p14", title="B"), boards("p10", title="C")
     text = render(report_of(*versions)).partition("Applied")[2]

@@ -300,6 +300,7 @@ def test_text_says_that_there_is_nothing_to_do() -> None:
     assert "Nothing to do" in render_text(report(packages=[PACKAGE]))
 
 
+@pytest.mark.integration
 def test_json_follows_its_published_schema() -> None:
     schema = json.loads((files("pkgupdate.report.schemas") / "UpdateReport.json").read_text())
     jsonschema.Draft202012Validator.check_schema(schema)

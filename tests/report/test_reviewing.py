@@ -34,6 +34,7 @@ READ = {"apiGroups": ["apps"], "resources": ["deployments", "daemonsets"], "verb
 BASE = {"apiGroups": [""], "resources": ["pods"], "verbs": ["list"]}
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("rules", "lines"),
     [
@@ -60,6 +61,7 @@ def test_rbac_change_names_verbs_resources_and_groups(rules: list, lines: list[s
     assert changes(render_text(updated(old, new))) == lines
 
 
+@pytest.mark.integration
 def test_long_report_names_alerts_and_counts_recording_rules() -> None:
     def version(limit: int, group: str, alert: str) -> str:
         kept = [{"record": f"job:up{n}:sum", "expr": f"up{n} > {limit}"} for n in range(50)]

@@ -11,7 +11,6 @@ from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import make_report
 from tests.package.support import merge
 from tests.support.forks import config_map
-from tests.support.integration import staged_seeds
 
 UNRELATED = config_map("unrelated", a=1)
 COMMENTED = config_map("unrelated", a="1 # ours")
@@ -73,7 +72,8 @@ def described_in_one_file(old, new, local=UNRELATED):
     return described(*(install_file(*documents) for documents in versions))
 
 
-@pytest.mark.parametrize("seed", staged_seeds(25))
+@pytest.mark.integration
+@pytest.mark.parametrize("seed", range(25))
 @pytest.mark.sweep(6)
 def test_an_unrelated_comment_or_a_large_crd_changes_no_description(seed):
     rng = random.Random(seed)
@@ -106,6 +106,7 @@ def first_screen(original, upstream, local):
     return [line for line in unfolded.splitlines() if line.startswith(("- ", "**Image"))]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("seed", range(15))
 def test_the_first_screen_is_the_same_with_a_comment_in_a_crd_or_beside_it(seed):
     rng = random.Random(seed)

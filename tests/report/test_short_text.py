@@ -90,6 +90,7 @@ def named_words(text):
     return re.findall(r"\b[a-z]+\d+x\b", re.sub(r"\(\w+\dx\)", "", text))  # without API groups
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("seed", seeds(200, default=16))
 def test_every_decision_is_named_or_counted_exactly_once(seed):
     rng = random.Random(seed)
@@ -117,6 +118,7 @@ def test_every_decision_is_named_or_counted_exactly_once(seed):
     assert set(update.words["grant"]) <= set(named_words(markdown))
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("render", [render_short_text, render_text])
 @pytest.mark.parametrize("seed", seeds(40, default=6))
 def test_each_reason_for_a_review_is_in_the_text(seed, render):
@@ -149,12 +151,14 @@ def large_update(**facts):
     )
 
 
+@pytest.mark.integration
 def test_a_large_update_fits_and_starts_with_what_it_removes():
     lines = render_short_text(large_update()).splitlines()
     assert len(lines) < 26
     assert one_line(lines[3]) == "Removed settings ConfigMap z: gone 1"
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("facts", "hint"),
     [
@@ -174,6 +178,7 @@ def test_a_short_list_is_whole_and_points_nowhere():
     assert "details" not in text
 
 
+@pytest.mark.integration
 def test_notes_that_are_reasons_and_unchecked_builds_follow_the_verdict():
     notes = [NamedNote(Note.SHARED_BASE, "for your information"), NamedNote(Note.KEPT_WHOLE, "act")]
     builds = (Build("good", "changed"), *(Build(path, "broken", "no certs") for path in "ab"))

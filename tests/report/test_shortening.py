@@ -14,7 +14,6 @@ from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import make_report
 from pkgupdate.report.text import render_text
 from tests.support.applied_changes import decision, one_line
-from tests.support.integration import staged_seeds
 from tests.support.reports import both_texts, short_text
 
 IMAGE = "spec.template.spec.containers[name=edge-gateway-controller].image"
@@ -68,7 +67,8 @@ def places(
     yield [decision(IMAGE, original, MISSING, workload(name))], tags[:1]
 
 
-@pytest.mark.parametrize("seed", staged_seeds(4))
+@pytest.mark.integration
+@pytest.mark.parametrize("seed", range(4))
 @pytest.mark.usefixtures("own_words_shown")
 def test_changed_image_shows_its_tags_at_every_width(seed: int) -> None:
     rng = random.Random(seed)

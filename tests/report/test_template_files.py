@@ -6,6 +6,7 @@ from pkgupdate.bot.description import describe
 from tests.support.reports import deployment, report_of, role, unfolded
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("path", "start", "end"),
     [

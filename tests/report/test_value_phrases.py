@@ -80,6 +80,7 @@ WORDS = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(("old", "new", "expected"), WORDS.values(), ids=WORDS)
 def test_a_change_is_worded_by_its_shape(old, new, expected):
     assert words(old, new) == expected

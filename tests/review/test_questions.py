@@ -68,6 +68,7 @@ FORMS = [whole, flag, embedded, split, with_registry, kustomized]
 OLD, MOVED, MIRROR = "quay.io/shop/web", "ghcr.io/shop/web", "mirror.corp/shop/web"
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("form", FORMS)
 @pytest.mark.parametrize(
     ("theirs", "ours", "taken"),
@@ -83,6 +84,7 @@ def test_local_keeps_the_whole_image_and_upstream_keeps_the_mirror(form, theirs,
     assert all(part in written for part in parts)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("form", FORMS)
 @pytest.mark.parametrize("names", [(MOVED, OLD), (OLD, MIRROR), (MOVED, MIRROR)])
 def test_each_side_of_a_git_conflict_is_that_branchs_image(form, names):
@@ -124,6 +126,7 @@ def test_lines_that_both_sides_added_can_be_kept():
     assert merge_yaml(*texts, name="run.sh").text == texts[2]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("upstream", "local", "both"),
     [
@@ -149,6 +152,7 @@ def conflict(name, above, ours, theirs, below="", base=""):
     return OpenFile(name, text, {})
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("file", "is_valid"),
     [
@@ -183,6 +187,7 @@ def test_sides_that_differ_only_in_indentation_are_shown_differently():
     assert (decision.upstream, decision.local) == ("c: 1", "  c: 1")
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("absent", [None, 0, 1, 2])
 @pytest.mark.parametrize("width", [5, 300])
 def test_a_long_value_leaves_the_question_on_the_screen(absent, width):

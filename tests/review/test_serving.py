@@ -72,6 +72,7 @@ def visit(tmp_path):
     return Visit(tmp_path)
 
 
+@pytest.mark.integration
 def test_a_refused_value_stays_in_its_own_form(visit):
     page = visit.post("/choose", d=visit.forms[0], answer="edit", value="plenty")
     assert (page.count("plenty"), page.count("this field needs a whole number")) == (1, 1)
@@ -84,6 +85,7 @@ def test_an_answer_that_is_not_offered_is_an_error(visit):
     assert "plenty" not in page
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(("revision", "is_applied"), [(0, False), (1, True)])
 def test_a_tab_that_missed_an_answer_cannot_apply(visit, revision, is_applied):
     visit.post("/choose", d=visit.forms[0], answer="local", v=0)
@@ -92,6 +94,7 @@ def test_a_tab_that_missed_an_answer_cannot_apply(visit, revision, is_applied):
     assert ("Nothing was done" in page) is not is_applied
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(("alike", "answers"), [("", 2), ("on", 1)])
 def test_such_a_tab_can_still_give_a_single_answer(visit, alike, answers):
     visit.post("/choose", d=visit.forms[0], answer="local", v=0)

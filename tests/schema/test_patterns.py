@@ -15,6 +15,7 @@ HOST = "^([a-z0-9]+[-.]?)+$"
 LONG_NAME = "payments-gateway.production.internal.examples"
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     "pattern",
     [
@@ -28,6 +29,7 @@ def test_short_texts_match_as_with_backtracking(pattern):
             assert matches_pattern(pattern, text) is bool(re.search(pattern, text)), text
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("pattern", "text", "expected"),
     [

@@ -62,6 +62,7 @@ FORMS = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("form", FORMS)
 @pytest.mark.parametrize("command", COMMANDS)
 def test_the_password_is_hidden_and_the_port_is_not(command, form):
@@ -72,6 +73,7 @@ def test_the_password_is_hidden_and_the_port_is_not(command, form):
     assert "6379" in shown or is_script_hidden or form == "template with a flow list"
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("form", FORMS)
 @pytest.mark.parametrize("command", HARMLESS)
 def test_other_arguments_stay_visible(command, form):
@@ -117,6 +119,7 @@ LIST_FORMS = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("form", LIST_FORMS)
 @pytest.mark.parametrize(
     "command",

@@ -42,6 +42,7 @@ def test_lines_without_a_secret_are_shown(template, line):
     assert (shown.upstream, shown.local, shown.result) == (line, LOCAL, LOCAL)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("template", "lines", "masked"),
     [

@@ -65,12 +65,14 @@ def assert_hidden(secret, markdown):
     assert shown.startswith("adds ") and shown.endswith(" to web")
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("markup", MARKUPS)
 @given(secret=SECRETS, form=st.sampled_from([*VALUES]))
 def test_no_word_is_shown(markup, secret, form):
     assert_hidden(secret, MARKUPS[markup](VALUES[form](secret)))
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("markup", MARKUPS)
 @given(secret=secrets_with(PUNCTUATION), form=st.sampled_from([*SHORTENED]))
 def test_no_word_of_a_shortened_text_is_shown(markup, secret, form):
@@ -82,6 +84,7 @@ def test_a_cut_may_be_inside_what_looks_like_an_escape(escape_like):
     assert hide_texts(f"…{escape_like[2:]}zq81x", [f"Kettle{escape_like}zq81x"]) == "…(hidden)"
 
 
+@pytest.mark.integration
 @given(secret=SECRETS, width=st.integers(8, 40))
 def test_no_line_of_a_wrapped_text_is_shown(secret, width):
     lines = Page(width).wrap(Text(f"adds {printable(secret)} to web"), indent=2)
@@ -89,6 +92,7 @@ def test_no_line_of_a_wrapped_text_is_shown(secret, width):
     assert hide_texts(page, [secret]).split() == ["adds", "(hidden)", "to", "web"]
 
 
+@pytest.mark.integration
 @given(secret=SECRETS.filter(lambda secret: "\\n" not in secret), style=st.sampled_from("\"'"))
 def test_a_text_is_hidden_however_its_file_spells_it(secret, style):
     quoted = yaml.safe_dump(secret, default_style=style, width=200).strip()
@@ -106,6 +110,7 @@ def test_the_tags_of_a_report_stay():
     assert hidden == fold("(hidden)", ["(hidden)"])
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("markup", MARKUPS)
 @given(text=SECRETS, form=st.sampled_from([*VALUES, *SHORTENED]))
 def test_other_text_stays(markup, text, form):

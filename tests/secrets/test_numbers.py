@@ -74,6 +74,7 @@ STORED_BY_0_14 = (
 )
 
 
+@pytest.mark.integration
 def test_a_base_with_readable_numbers_and_pins_still_opens():
     stored, local = (
         {"app.yaml": FileState.whole(FileKind.FILE, text.encode())}

@@ -61,6 +61,7 @@ def test_a_word_that_upstream_has_is_not_the_teams():
     assert unpublished(["debug", "walrus"], ["# info or debug"]) == {"walrus"}
 
 
+@pytest.mark.integration
 def test_many_own_words_are_found_inside_many_others_quickly():
     is_own = derived_from(f"kettle{number}x" for number in range(20_000))
     start = time.process_time()

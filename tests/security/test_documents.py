@@ -224,6 +224,7 @@ def test_merging_large_documents_terminates(name: str) -> None:
     assert result.decisions or result.changes or texts[0] == texts[1]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     "work",
     [

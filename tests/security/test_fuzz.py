@@ -7,6 +7,7 @@ import pytest
 from tests.support.fuzzer import SEEDS, fuzz
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("target", "texts"),
     [

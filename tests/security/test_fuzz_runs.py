@@ -20,6 +20,7 @@ def test_prepared_random_runs_find_no_problem(kind: str) -> None:
     assert [found for seed in range(15) if (found := find(kind, seed))] == []
 
 
+@pytest.mark.integration
 def test_random_run_detects_an_unexpected_write(tmp_path: Path) -> None:
     world = World(tmp_path)
     (world.up).mkdir()

@@ -47,6 +47,7 @@ def dest(up: RawRepo, work: Path, run: Run) -> Path:
     return work / "dest"
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", secret_files(""))
 def test_masking_hides_secrets_in_every_file_format(name: str) -> None:
     before, after = (secret_files(PEARLS[side])[name] for side in ("original", "local"))

@@ -31,6 +31,7 @@ def test_policy_is_applied_or_refused(fork, files, error):
     assert "a: old" in fork.read("cm.yaml")
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("flaw", ["  z: x\n  z: x\n", "{{- if .x }}\n{{- end }}\n", "\tz: x\n"])
 @pytest.mark.parametrize("edit", ["", "# local\n"])
 @pytest.mark.parametrize("resource", ["ConfigMap/cm", "*", "*/cm", "file.yaml"])

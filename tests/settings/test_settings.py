@@ -498,6 +498,7 @@ def test_schema_of_policy_files_knows_every_setting() -> None:
             assert words == list(setting.choices)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(("body", "code", "line", "hint"), FAULTS)
 def test_schema_rejects_invalid_policies(body: str, code: str, line: int, hint: str) -> None:
     if code in ("yaml-syntax", "path-syntax", "schema-path") or "keys: [name]" in hint:

@@ -40,6 +40,7 @@ def without_secret(name, state):
     )
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("saved_as", SAVED_AS)
 @pytest.mark.parametrize("spelling", SPELLINGS)
 def test_a_stand_in_changes_only_the_secret(spelling, saved_as):

@@ -50,6 +50,7 @@ def test_json_that_is_not_valid_yaml_is_read(is_escaped):
     assert read_index(index.encode()) == {"urn": {"1.0.0": IndexEntry(0, "", True)}}
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("seed", range(20))
 def test_the_events_give_what_the_whole_document_has(seed):
     rng = random.Random(seed)

@@ -14,7 +14,6 @@ from pkgupdate.secrets.documents import Mask
 from pkgupdate.sources.masking import Masker, find_placeholders
 from tests.support.example import git
 from tests.support.forks import PLAIN_TEXT_WAIVER, POLICY, config_map
-from tests.support.integration import staged_seeds
 from tests.support.upstream_repo import write_files
 
 NAMES = ["password", "DB_PASS", "GF_SECURITY_SECRET_KEY", "secret_key", "apiKey", "APP_SECRET"]
@@ -89,7 +88,8 @@ def leaks(text, secrets):
     return [line for line in text.splitlines() if any(secret in line for secret in secrets)]
 
 
-@pytest.mark.parametrize("seed", staged_seeds(6))
+@pytest.mark.integration
+@pytest.mark.parametrize("seed", range(6))
 @pytest.mark.sweep(2)
 def test_masking_hides_and_restores_every_secret(seed):
     files, secrets = planted(seed, 1)
@@ -221,6 +221,7 @@ WRAPPERS = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("newline", ["\n", "\r\n"])
 @pytest.mark.parametrize("path", WRAPPERS)
 def test_markdown_templates_and_crds_lose_only_their_secret_lines(path, newline):

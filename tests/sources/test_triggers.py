@@ -51,6 +51,7 @@ def updated(chart, words=WORDS):
     return list(yaml.safe_load_all(files["all.yaml"].content))
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("words", [WORDS, TIMES, NOWS], ids=["random", "date", "now"])
 @pytest.mark.parametrize("field", ["annotations", "labels"])
 def test_only_the_pods_whose_settings_change_are_restarted(field, words):
@@ -63,6 +64,7 @@ def test_only_the_pods_whose_settings_change_are_restarted(field, words):
     assert (reader, other) == (chart(words[1], 2)[0], chart(words[0], 2)[1])
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("words", [WORDS, TIMES], ids=["random", "date"])
 def test_only_changed_jobs_get_their_new_names(words):
     def chart(word, version):

@@ -4,7 +4,7 @@ A fixture or test that starts a process asks for the fixture `processes`. Every 
 on it is marked `integration`, unless it is marked `quick`. Any other test that starts a process
 fails, so that the quick tests stay quick and need only Python and Git.
 
-A test that takes more than about 0.3 s of CPU time carries the marker `integration` itself.
+A test whose cases together take more than about 0.2 s carries the marker `integration` itself.
 """
 
 import sys

@@ -142,6 +142,7 @@ BAD = [
 ]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("text", BAD)
 def test_invalid_addresses_are_rejected(text: str) -> None:
     with pytest.raises(UpstreamError) as caught:
@@ -210,6 +211,7 @@ def test_equivalent_urls_are_the_same_repository(one: str, other: str, same: boo
     assert same_repo(one, other) is same
 
 
+@pytest.mark.integration
 @given(st.text(max_size=80))
 def test_any_text_is_parsed_or_refused(text: str) -> None:
     try:

@@ -23,6 +23,7 @@ def test_an_expression_is_compiled_when_it_is_used() -> None:
     assert word.fullmatch("ab")
 
 
+@pytest.mark.integration
 def test_every_lazy_expression_compiles() -> None:
     for path in PROGRAM.rglob("*.py"):
         if path.name != "__main__.py":

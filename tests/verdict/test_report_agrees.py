@@ -31,6 +31,7 @@ KEYWORDS = {
 VALUES = (0, 1, 1.5, 5, "a", "abc", "b", True)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("seed", range(80))
 def test_a_random_change_of_a_schema(seed):
     chance = random.Random(seed)
@@ -82,6 +83,7 @@ SECRET = resource("app", "stringData:\n  a: b # kpt-set: ${a}\n", kind="Secret")
 SETTINGS = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  a: b # old\n"
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("text", "old", "new", "stops"),
     [

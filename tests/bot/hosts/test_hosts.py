@@ -199,6 +199,7 @@ def test_gitea_replaces_the_label():
     ]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("host", [Gitea, GitLab])
 @pytest.mark.parametrize("answer", [{"message": "sign in"}, "text", [1]])
 def test_an_unexpected_answer_is_an_error_and_no_crash(host, answer):
@@ -252,6 +253,7 @@ def test_github_takes_a_pull_request_out_of_the_merge_queue():
     assert "dequeuePullRequest" in gh.commands[1] and gh.commands[1].endswith("id=N")
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("project", "must_be_rebased"),
     [
@@ -313,6 +315,7 @@ def test_gitea_does_not_renew_a_schedule_that_it_could_not_cancel(refusal):
     assert [call.split()[0] for call, _ in seen] == [*["GET"] * 4, "POST", "DELETE", "GET"]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("status", [301, 302, 307, 308])
 def test_a_write_is_repeated_at_a_renamed_repository(status):
     with api((status, "/repos/o/new/pulls/3"), (200, {})) as (url, seen):
@@ -350,6 +353,7 @@ def schedule_with(**variables):
     return {"variables": [{"key": key, "value": value} for key, value in variables.items()]}
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("schedule", "is_protected", "step"),
     [
@@ -371,6 +375,7 @@ def test_setup_names_what_gitlab_lacks(monkeypatch, schedule, is_protected, step
     assert [step in text for text in steps] == ([True] if step else [])
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("variable", ["GITEA_ACTIONS", "FORGEJO_ACTIONS"])
 @pytest.mark.parametrize(
     ("answer", "page"),

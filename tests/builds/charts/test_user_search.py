@@ -221,6 +221,7 @@ CASES = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(("local", "values", "unknown"), CASES.values(), ids=CASES)
 def test_values_are_merged_in_the_order_of_their_tool(local, values, unknown):
     found = users(local)

@@ -48,6 +48,7 @@ def test_only_a_variable_with_a_default_is_optional():
     assert kinds == [UseKind.OPTIONAL] * 2 + [UseKind.REQUIRED] * 2
 
 
+@pytest.mark.integration
 def test_deep_nesting_is_invalid_instead_of_a_crash():
     assert names("${A:-" * 5000 + "}" * 5000) is None
 

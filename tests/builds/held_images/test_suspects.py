@@ -2,6 +2,8 @@
 
 import random
 
+import pytest
+
 from pkgupdate.builds.held_images import manifests
 from tests.support.deployers import WEB, kustomization
 from tests.support.held_images import held_in_memory
@@ -36,6 +38,7 @@ def random_edits(chance):
     return edits
 
 
+@pytest.mark.integration
 def test_no_held_image_is_outside_the_suspects(monkeypatch):
     chance, held = random.Random(3), 0
     for _ in range(rounds(600, default=60)):

@@ -6,6 +6,7 @@ from pkgupdate.references.image_ref import ImageRef, split_image
 A, B = (f"@sha256:{letter * 64}" for letter in "ab")
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("old", "new", "running", "expected"),
     [

@@ -86,6 +86,7 @@ CASES = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", CASES)
 @pytest.mark.parametrize("is_text", [False, True], ids=["file", "text"])
 def test_a_comment_stays_between_its_lines(name: str, *, is_text: bool) -> None:
@@ -187,6 +188,7 @@ ENDS = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", ENDS)
 def test_edits_of_both_sides_near_a_comment_are_merged(name: str) -> None:
     original, upstream, local, expected = ENDS[name]
@@ -404,6 +406,7 @@ OPEN = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", OPEN)
 def test_field_merge_fills_the_gaps_of_the_line_merge(name: str) -> None:
     """And the comments elsewhere stay between their lines."""
@@ -519,6 +522,7 @@ def test_comments_on_document_markers_are_applied() -> None:
     assert merged.text == upstream.replace("b: 1", "b: 2")
 
 
+@pytest.mark.integration
 def test_comment_lookup_does_not_scan_all_lines_per_comment(
     calls: Callable[[Callable[[], object]], int],
 ) -> None:

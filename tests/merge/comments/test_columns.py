@@ -23,6 +23,7 @@ def comment_lines(text):
     return Counter(line for line in text.splitlines() if "#" in line)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("seed", range(60))
 def test_generated_comments_keep_their_columns(seed):
     chance = random.Random(seed)

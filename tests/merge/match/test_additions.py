@@ -11,6 +11,7 @@ from tests.merge.helpers import merge
 LEVELS = [f"--level{sign}{value}" for sign in ("=", ", ") for value in ("info", "warn", "debug")]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("winner", ["upstream", "local"])
 @pytest.mark.parametrize("original", ["", "--level=info", "--level, info"])
 def test_a_flag_keeps_one_value_in_either_form(original: str, winner: str) -> None:
@@ -28,6 +29,7 @@ def test_a_flag_keeps_one_value_in_either_form(original: str, winner: str) -> No
         assert len(merged.collisions) == collides
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("old", "upstream", "local", "is_one"),
     [

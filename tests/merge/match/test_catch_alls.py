@@ -52,6 +52,7 @@ def routes_of(result):
     return [("" if "match" in r else "*") + r["route"][0]["destination"]["host"] for r in routes]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("is_named", [False, True])
 @pytest.mark.parametrize(
     ("original", "upstream", "local", "expected"),
@@ -88,6 +89,7 @@ def test_a_route_that_upstream_opens_collides_if_it_hides_an_own_one():
     assert "now matches everything" in collision.note
 
 
+@pytest.mark.integration
 def test_without_a_collision_every_route_can_match():
     def edited(chance, names):
         words = [word for word in ("api", "web", "docs") if chance.random() < 0.9]

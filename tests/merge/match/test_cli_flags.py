@@ -142,6 +142,7 @@ ARGS = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", ARGS)
 def test_words_of_a_command_line_merge(name: str) -> None:
     *versions, expected, collisions = ARGS[name]

@@ -45,6 +45,7 @@ MAIN, LAST = container("main"), container("last")
 OLD, NEW = container("old", "pool-controller:1"), container("new", "pool-allocator:2")
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("after", "is_followed"),
     [
@@ -75,6 +76,7 @@ def test_two_containers_pair_in_order_although_the_team_swapped_them():
     assert edited_names(merged) == ["d"]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(("script", "name"), [("chown 1 /data", "new"), ("sleep 5", "old")])
 def test_a_shell_must_keep_its_script(script, name):
     old = container("old", "box:1", command=["sh", "-c"], args=["chown 1 /data"])
@@ -113,6 +115,7 @@ def test_related_workloads(before, after, are_related):
     assert have_related_containers(olds, news) is are_related
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(("command", "name"), [("/bin/pool-allocator", "new"), ("wget", "old")])
 def test_one_image_must_run_a_related_executable(command, name):
     old = container("old", "box:1", command=["/usr/bin/pool-controller"])

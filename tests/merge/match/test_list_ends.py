@@ -17,6 +17,7 @@ def merged_list(field, *versions):
     return result.data[field]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("original", "upstream", "local", "expected"),
     [
@@ -60,6 +61,7 @@ def test_the_last_item_stays_last_however_it_was_edited():
     assert merged_list("rules", *versions) == [first, own, new, edited]
 
 
+@pytest.mark.integration
 def test_getopt_reads_every_flag_and_operand_of_both_sides():
     """Like Go's flag package, it reads no flag after an operand."""
     names = [f"{side}-{word}" for side in ("old", "new", "own") for word in ("port", "directory")]

@@ -408,6 +408,7 @@ CASES = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", CASES)
 def test_list_merge_gives_the_expected_items(name: str) -> None:
     schema, *lists, expected, collisions = CASES[name]
@@ -417,6 +418,7 @@ def test_list_merge_gives_the_expected_items(name: str) -> None:
     assert len(merged.collisions) == collisions
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", CASES)
 def test_decision_keys_are_unique(name: str) -> None:
     schema, *lists, _, _ = CASES[name]
@@ -684,6 +686,7 @@ SPACES = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("kind", ["List", "ConfigMapList"])
 @pytest.mark.parametrize("is_local", [True, False])
 @pytest.mark.parametrize("name", SPACES)
@@ -891,6 +894,7 @@ RENAMED = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", RENAMED)
 def test_edits_follow_a_renamed_item(name: str) -> None:
     original, upstream, local, expected = (pod(*side) for side in RENAMED[name])

@@ -39,6 +39,7 @@ def test_the_edit_of_a_removed_panel_does_not_reach_the_new_one_with_its_number(
     assert merge(dashboard(old), dashboard(new), dashboard(old, Swap=9)).collisions
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("renumbers", ["upstream", "local"])
 @pytest.mark.parametrize("seed", range(40))
 def test_an_edit_never_changes_panels(seed, renumbers):

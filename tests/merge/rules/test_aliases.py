@@ -37,6 +37,7 @@ CHANGES = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", CHANGES)
 def test_upstream_change_near_anchors_is_applied(name: str) -> None:
     upstream, local = BASE, BASE + "last: 1\n"
@@ -96,6 +97,7 @@ def test_a_list_of_aliases_matches_regardless_of_their_values() -> None:
     assert merged.text == "n: &n other\nl: [b, *n]\n"
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", ["x", "renamed"])
 @pytest.mark.parametrize(
     "new",

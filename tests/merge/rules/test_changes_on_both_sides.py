@@ -63,6 +63,7 @@ spec:
 """
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("template", "one", "other", "is_collision"),
     [

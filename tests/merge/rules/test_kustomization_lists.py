@@ -16,6 +16,7 @@ def merged(original, upstream, local, policy=None, name="kustomization.yaml"):
     return data or {}, [decision.rule for decision in collisions(result)]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("original", "upstream", "local", "expected"),
     [

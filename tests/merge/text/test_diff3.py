@@ -230,6 +230,7 @@ def test_no_line_is_lost_silently(sides: tuple[list[str], ...]) -> None:
     assert other.text == merge_lines(*texts, on_conflict=OnConflict.LOCAL).text
 
 
+@pytest.mark.integration
 @settings(max_examples=rounds(300, default=75), deadline=None, database=None)
 @given(WORDS, WORDS)
 def test_alignment_is_a_common_subsequence(a: str, b: str) -> None:
@@ -283,6 +284,7 @@ def test_edit_stays_in_its_block_if_a_similar_block_is_added_below(
 SETTINGS = st.dictionaries(st.sampled_from("abcde"), st.integers(1, 3), min_size=2)
 
 
+@pytest.mark.integration
 @given(st.lists(SETTINGS, min_size=1, max_size=3), st.data())
 def test_edit_is_not_applied_to_a_copy_of_its_section(sections: list[dict[str, int]], data) -> None:
     """Upstream changes a section and adds a copy of it; the team changes any one."""

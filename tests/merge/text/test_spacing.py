@@ -55,6 +55,7 @@ COLLIDES = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("embedded", [False, True])
 @pytest.mark.parametrize("case", YIELDS.values(), ids=YIELDS)
 def test_respacing_yields(case, embedded):
@@ -62,12 +63,14 @@ def test_respacing_yields(case, embedded):
     assert both_ways(*case, embedded) == [frame.replace("LINE", edited)] * 2
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("embedded", [False, True])
 @pytest.mark.parametrize("case", COLLIDES.values(), ids=COLLIDES)
 def test_spaces_that_may_matter_collide(case, embedded):
     assert both_ways(*case, embedded) == [None, None]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("seed", seeds(300, default=30))
 def test_realigned_columns_keep_every_edit(seed):
     chance = random.Random(seed)
@@ -84,6 +87,7 @@ def test_realigned_columns_keep_every_edit(seed):
     assert merged.split() == text(original | theirs | ours, 12).split()
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("embedded", [False, True])
 @pytest.mark.parametrize("place", range(3))
 @pytest.mark.parametrize("edited", range(2))
@@ -98,6 +102,7 @@ def test_realigning_for_a_new_option_keeps_the_edit_and_the_option(edited, place
     assert both_ways("a.conf", "LINE", *sides, embedded) == [result] * 2
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("embedded", [False, True])
 @pytest.mark.parametrize("case", COLLIDES.values(), ids=COLLIDES)
 def test_spaces_that_may_matter_collide_beside_a_new_line(case, embedded):

@@ -51,6 +51,7 @@ BASE = {K: old("a.yaml"), "a.yaml": deletions("a")}
 MOVED = {K: new("a.yaml")}
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("mover", ["upstream", "local"])
 @pytest.mark.parametrize(
     ("edits", "expected"),

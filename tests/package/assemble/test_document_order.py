@@ -27,6 +27,7 @@ NAMES = [
 ]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("paths", NAMES)
 @pytest.mark.parametrize(
     ("upstream", "local", "expected"),

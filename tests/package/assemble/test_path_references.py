@@ -73,12 +73,14 @@ MOVES = {
 OWN = ("generator", "patch", "overlay", "overlay below")
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(("move", "own"), [*product(MOVES, OWN)])
 def test_kustomization_entry_follows_an_upstream_move(move: str, own: str) -> None:
     local = package(FETCHED, own)
     assert texts(local, merge(package(), package(MOVES[move]), local)) == package(MOVES[move], own)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(("move", "own"), [*product(MOVES, OWN)])
 def test_upstream_entry_follows_a_local_move(move: str, own: str) -> None:
     local = package(MOVES[move])

@@ -85,6 +85,7 @@ def with_insertions(rng, names, additions):
     return names
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("seed", seeds(2000, default=100))
 def test_generated_reorderings(seed):
     rng = random.Random(seed)

@@ -12,6 +12,7 @@ def document(name, own="", theirs=""):
     return f"# about {name}\n" + resource(name, f"data:\n  own: v{own}\n  theirs: v{theirs}\n")
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("seed", range(40))
 def test_no_document_loses_an_edit_or_a_comment(seed):
     rng = random.Random(seed)
@@ -38,6 +39,7 @@ def data_of(text):
     return [data for data in yaml.safe_load_all(text.removeprefix("\ufeff")) if data]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("seed", range(60))
 def test_a_file_is_reordered_however_it_is_saved(seed):
     rng = random.Random(seed)

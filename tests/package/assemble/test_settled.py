@@ -42,12 +42,14 @@ def merged_lines(monkeypatch, others):
     return counts
 
 
+@pytest.mark.integration
 def test_the_size_of_documents_that_one_side_changed_does_not_matter(monkeypatch):
     small = merged_lines(monkeypatch, 1)
     assert small
     assert merged_lines(monkeypatch, 100) == small
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("newline", ["\n", "\r\n"])
 @pytest.mark.parametrize("seed", range(20))
 def test_independent_edits_in_and_between_documents_all_arrive(seed, newline):
@@ -72,6 +74,7 @@ def test_a_line_that_ends_a_block_scalar_is_no_comment():
     assert result.text == version(1, 1, "new", "two")
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("order", ["acdefb", "bcdefa", "abdefc"])
 def test_a_moved_document_keeps_the_comment_above_it(order):
     def section(name, value, edited):

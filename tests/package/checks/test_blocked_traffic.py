@@ -69,6 +69,7 @@ def messages(check, old, changed, own):
     return [w.message for w in merge(old, old | changed, old | own).warnings if w.check == check]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(("old", "changed", "own", "expected"), CASES.values(), ids=CASES)
 def test_a_policy_that_cuts_off_what_only_the_team_has(old, changed, own, expected):
     assert messages("blocked-traffic", old, changed, own) == expected

@@ -82,6 +82,7 @@ def test_only_the_resources_own_api_version_counts_as_removed(text):
     assert warnings_for({"a.yaml": OLD}, {"a.yaml": OLD, "b.yaml": text}) == []
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("line", "count", "warns"),
     [
@@ -101,6 +102,7 @@ def padded(size):
     return OLD.replace("on two lines.", "x" * size)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("old", "new", "count"), [(1, 261_000, 0), (261_000, 262_000, 1), (262_000, 400_000, 0)]
 )
@@ -128,6 +130,7 @@ def after_narrowing(properties, spec):
     return warnings_for({"crd.yaml": ANYTHING}, {"crd.yaml": crd(properties)}, local)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(("spec", "properties", "is_refused"), list(field_cases()))
 def test_value_warns_exactly_if_the_server_refuses_it(spec, properties, is_refused):
     assert bool(after_narrowing(properties, spec)) == is_refused

@@ -144,6 +144,7 @@ def test_local_selector_loses_its_pods(name: str) -> None:
     assert notes == [("ours.yaml", f"no longer selects any {kind}; {owner} web has app: shop")]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", OF_LABELS)
 def test_no_warning_if_labels_remain_or_kustomize_adds_them(name: str) -> None:
     """Nor where there never were such pods, or where upstream's own finds none."""

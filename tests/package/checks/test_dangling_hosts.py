@@ -101,6 +101,7 @@ def test_the_update_takes_the_service_of_an_own_workload(upstream, namespace, ad
     assert findings(original, upstream | WEB, local) == [("own.yaml", BY_THE_UPDATE)] * is_reported
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("seed", range(25))
 def test_exactly_the_calls_that_only_the_merge_breaks_are_reported(seed):
     chance = random.Random(seed)

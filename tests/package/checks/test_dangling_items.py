@@ -48,6 +48,7 @@ def reported(original: str, upstream: str, local: str, policy: Policy | None = N
     ]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", USES)
 def test_reference_to_a_renamed_item_is_reported(name: str) -> None:
     text, ours, kind, where = USES[name]

@@ -63,6 +63,7 @@ def reported(
     return [f"{d.file}: {d.note}" for d in decisions if "has container" in d.note]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", OURS)
 def test_local_reference_to_a_renamed_container_is_reported(name: str) -> None:
     ours = OURS[name]
@@ -76,6 +77,7 @@ def test_renamed_container_named_after_its_workload_is_reported() -> None:
     assert len(reported(web("web"), web("shop"), web("web") | ours)) == 1
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", OURS)
 def test_no_warning_if_the_container_remains_or_already_dangles_upstream(name: str) -> None:
     ours = OURS[name]

@@ -40,6 +40,7 @@ def test_every_check_has_a_hint():
     assert all(HINTS.values())
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("case", sorted((CASES / "warnings").iterdir()), ids=lambda p: p.name)
 def test_recorded_case_gives_its_warning(case):
     if (case / "local").is_dir():
@@ -162,6 +163,7 @@ def test_dropped_crd_version_is_reported():
     assert not warnings_for(crd, crd.replace("a: b", "a: c"))
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("kind", "user"),
     [

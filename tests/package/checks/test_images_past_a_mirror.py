@@ -29,6 +29,7 @@ NEW = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", NEW)
 def test_new_image_that_bypasses_the_mirror_is_reported(name: str) -> None:
     image, local, reported = NEW[name]
@@ -187,6 +188,7 @@ KNOWN: dict[str, tuple[Files, Files, Files, str]] = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", KNOWN)
 def test_replaced_image_that_bypasses_the_mirror_is_reported(name: str) -> None:
     original, upstream, local, reported = KNOWN[name]
@@ -228,6 +230,7 @@ def test_kpt_compat_adds_no_decision() -> None:
     assert not any(d.note for d in result.decisions)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("own", ["{{ .Images.Web }}", "${WEB}", "mirror.corp/rebuilt:v1"])
 @pytest.mark.parametrize("registry", ["quay.io", "ghcr.io"])
 def test_new_container_with_an_image_that_was_replaced_is_reported(own: str, registry: str) -> None:

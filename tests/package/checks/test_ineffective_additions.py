@@ -42,6 +42,7 @@ def replacing(target):
     return pipeline("{image: apply-replacements:v0.1.1, configPath: r.yaml}") | {"r.yaml": config}
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("local", "old", "new"),
     [

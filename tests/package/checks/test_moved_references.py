@@ -35,6 +35,7 @@ OLD, NEW = {"a.yaml": pod("old")}, {"a.yaml": pod("new")}
 READER = {"a.yaml": pod("old", USES["ConfigMap"])}
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("kind", USES)
 def test_it_warns_exactly_if_the_reference_resolved_and_no_longer_does(kind):
     for after, homes in product(("old", "new"), ((), ("old",), ("new",), ("old", "new"), ("",))):

@@ -121,11 +121,13 @@ NOT_LOST = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("case", LOST)
 def test_a_lost_change_is_reported(case):
     assert len(moves(*LOST[case])) == 1
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("case", NOT_LOST)
 def test_an_equal_value_alone_is_not_reported(case):
     assert moves(*NOT_LOST[case]) == []
@@ -152,6 +154,7 @@ def test_the_warning_names_both_locations_of_an_encoded_value_but_not_the_value(
     )
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("version", ["{}", "v{}", "{}-alpine", "{}.1", "v{}.1.0", "{}.1.0.2"])
 @pytest.mark.parametrize(
     "field",
@@ -205,6 +208,7 @@ def test_the_words_of_its_setting_show_where_a_value_went(keys):
     assert warning.path == ("data", "LOG_LEVEL")
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("mover", ["upstream", "local"])
 @pytest.mark.parametrize("seed", seeds(200, default=15))
 def test_a_deletion_is_reported_exactly_if_it_returns(seed, mover):

@@ -11,6 +11,7 @@ def version(name, value, *, is_used=True):
     return {path: text.encode() for path, text in files.items()}
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("name", "values", "is_used", "asks"),
     [

@@ -327,6 +327,7 @@ QUIET = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", LOST)
 def test_an_edit_that_loses_its_effect_is_reported(name):
     *versions, message, place = LOST[name]
@@ -335,6 +336,7 @@ def test_an_edit_that_loses_its_effect_is_reported(name):
     assert place in warning.hint
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", QUIET)
 def test_no_warning_if(name):
     assert found(*QUIET[name]) == []
@@ -410,6 +412,7 @@ SECRETS = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", SECRETS)
 def test_a_secret_stays_hidden(name):
     [warning] = found(*SECRETS[name])
@@ -463,6 +466,7 @@ def test_a_package_without_edits_is_not_checked(monkeypatch, name):
     assert merge(original, upstream, fetched).changes
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("other_collisions", [0, 40])
 @pytest.mark.parametrize("render", [render_text, render_markdown])
 def test_the_collision_says_that_the_winning_edit_has_no_effect(render, other_collisions):
@@ -532,6 +536,7 @@ def effective(files):
     return flags.get("--port"), variables.get("A"), context.get("runAsUser")
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("seed", seeds(1000, default=20))
 def test_an_edit_keeps_its_effect_or_is_reported(seed):
     chance = random.Random(seed)

@@ -27,6 +27,7 @@ def reported(*sides: list[tuple[str, str]]) -> list[str]:
     return [d.note for d in merge(*files).decisions if d.check == "permissions"]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("original", "upstream", "local", "notes"),
     [
@@ -104,6 +105,7 @@ def test_upstream_grant_to_a_local_subject_is_reported(sides: tuple[str, str, st
     assert [d.note for d in merge(*files).decisions if d.check == "permissions"] == notes
 
 
+@pytest.mark.integration
 def test_oversized_role_is_skipped() -> None:
     def rule(name: str, verbs: int) -> tuple[str, str]:
         return tuple(", ".join(f"{name}{i}" for i in range(n)) for n in (verbs, 100))

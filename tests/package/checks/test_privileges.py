@@ -220,6 +220,7 @@ HARMLESS = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(("old", "new", "expected"), GAINS.values(), ids=GAINS)
 def test_gain_is_reported_once(old, new, expected):
     (message,) = messages(old, new)
@@ -271,6 +272,7 @@ JOB_APP = [account("job"), workload("job", "job")]
 FOREIGN = account_subject("next") | {"namespace": "kube-system"}
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("kept", "new", "is_reported"),
     [

@@ -76,6 +76,7 @@ def randomly_edited(chance, value):
     return value
 
 
+@pytest.mark.integration
 def test_a_scalar_that_neither_side_has_in_place_is_below_a_path_that_both_changed():
     chance, displaced = random.Random(7), 0
     for _ in range(rounds(5000, default=500)):

@@ -40,6 +40,7 @@ def files(values):
     return {"kustomization.yaml": f"{GENERATOR}  files:\n" + lines(values, "  - {}\n"), **values}
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("form", [plain, encoded, literals, env_file, files])
 @pytest.mark.parametrize(
     ("placeholder", "own", "added", "is_reported"),

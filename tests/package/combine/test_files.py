@@ -481,6 +481,7 @@ def test_a_folder_that_upstream_deletes_does_not_follow_the_root() -> None:
     assert texts(original | own, merge(original, upstream, original | own)) == upstream | own
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("kind", ["List", "RoleList", "Policy", "KubeletConfiguration"])
 @pytest.mark.parametrize("is_edited", [True, False])
 def test_unnamed_resource_is_followed_to_its_local_folder(kind: str, is_edited: bool) -> None:

@@ -195,6 +195,7 @@ CASES: dict[str, tuple[Files, Files, Files, Files]] = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", CASES)
 def test_kustomization_entries_use_the_local_file_names(name: str) -> None:
     original, upstream, local, expected = CASES[name]

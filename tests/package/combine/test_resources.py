@@ -275,6 +275,7 @@ def instance(name: str, project: str = "p1", size: str = "10") -> str:
     return resource(name, body, kind="SQLInstance", version="sql.example.com/v1")
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     "new",
     [

@@ -16,6 +16,7 @@ def versions(name, gap):
     return [{name: text.encode()} for text in texts]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", ["a.yaml", "a.txt"])
 def test_too_many_lines_are_refused(name):
     with pytest.raises(PkgUpdateError, match="too many lines") as error:

@@ -27,6 +27,7 @@ def objects(files: Files) -> list[dict]:
     return sorted((item for d in documents for item in d.get("items", [d])), key=str)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("newline", ["\n", "\r\n"])
 @pytest.mark.parametrize("other", ["documents", "files"])
 @pytest.mark.parametrize("listed", ["list", "kubectl"])

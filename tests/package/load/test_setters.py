@@ -46,6 +46,7 @@ def package(name: str, tag: str, *, inline: bool = False, directory: str = "") -
     }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("inline", [False, True])
 @pytest.mark.parametrize("directory", ["", "deep/inside/"])
 def test_package_customised_through_setters_merges_cleanly(inline: bool, directory: str) -> None:
@@ -123,6 +124,7 @@ FILLED = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", FILLED)
 @pytest.mark.parametrize("theirs", ["v1", "v2"])
 @pytest.mark.parametrize("ours", ["v1", "v5"])
@@ -608,6 +610,7 @@ def in_namespace(namespace: str) -> str:
     return f"apiVersion: v1\nkind: Service\nmetadata:\n  name: web\n  namespace: {namespace}\n"
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("folder", ["", "db/"])
 @pytest.mark.parametrize("is_in_file", [False, True])
 @pytest.mark.parametrize(

@@ -25,6 +25,7 @@ def edited(text, key):
     return text.replace(f"{key}: old", f"{key}: new")
 
 
+@pytest.mark.integration
 @each_template
 @pytest.mark.parametrize(
     ("upstream_path", "local_path"), list(product(["a.yml", "a.yaml"], ["a.yml", "ours.yaml"]))
@@ -45,6 +46,7 @@ def test_an_edited_template_that_upstream_deletes_is_whole_or_gone(template, win
     assert texts(local, result) == (local if winner == "local" else {})
 
 
+@pytest.mark.integration
 @each_template
 @pytest.mark.parametrize("path", ["ours.yaml", "network/a.yaml"])
 @pytest.mark.parametrize("is_edited", [False, True])

@@ -54,6 +54,7 @@ def warnings(result) -> list[str]:
     return [w.message for w in result.warnings if w.check == "heuristic-match"]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("side", ["upstream", "local"])
 @pytest.mark.parametrize("name", GUESSES)
 def test_edit_applied_through_a_heuristic_match_is_reported(name: str, side: str) -> None:
@@ -67,6 +68,7 @@ def test_edit_applied_through_a_heuristic_match_is_reported(name: str, side: str
     assert match.basis == "heuristic" and 0 < match.score <= 1
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("side", ["upstream", "local"])
 @pytest.mark.parametrize("name", GUESSES)
 def test_exact_matching_collides_instead_of_guessing(name: str, side: str) -> None:
@@ -78,6 +80,7 @@ def test_exact_matching_collides_instead_of_guessing(name: str, side: str) -> No
     assert side == "local" or texts(sides[2], theirs) == sides[1]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("policy", [Policy(), EXACT])
 @pytest.mark.parametrize("name", GUESSES)
 def test_heuristic_match_without_edits_is_silent(name: str, policy: Policy) -> None:
@@ -112,6 +115,7 @@ def test_a_file_that_both_sides_renamed_and_edited_collides() -> None:
     assert collisions(merge(original, upstream, {"own.txt": edited["scratch.txt"]}, EXACT))
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     "original",
     [
@@ -197,6 +201,7 @@ def read(path: Path) -> Files:
     )
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("case", sorted((CASES / "matching").iterdir()), ids=lambda p: p.name)
 def test_matching_case_gives_the_expected_result(case: Path) -> None:
     settings = json.loads((case / "case.json").read_text())
@@ -238,6 +243,7 @@ def in_namespaces(keep: int = 1, **namespaces: str) -> Files:
     }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("before", "after", "is_guess"),
     [
@@ -265,6 +271,7 @@ def objects(names: str, keep: int = 1) -> Files:
     return {"all.yaml": "---\n".join(text.format(*n.split("/")) + spec for n in names.split())}
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("before", "after", "is_guess"),
     [

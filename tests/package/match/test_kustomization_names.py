@@ -28,6 +28,7 @@ def merged_kustomizations(original, upstream, local):
     return [yaml.safe_load(files[name]) for name in names if files.get(name)]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("head", [HEAD, ""])
 @pytest.mark.parametrize("namespace", ["demo", "mine"])
 @pytest.mark.parametrize(("upstream", "local"), list(product(KUSTOMIZATIONS, repeat=2)))

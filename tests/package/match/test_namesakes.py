@@ -26,6 +26,7 @@ spec:
 EDIT = "        - {name: REGION, value: north}\n"
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("before", "after", "is_followed"),
     [

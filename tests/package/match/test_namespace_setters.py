@@ -17,6 +17,7 @@ def package(file, text, top, inner):
     }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("top", "inner", "is_certain"),
     [

@@ -39,6 +39,7 @@ def test_edits_follow_an_upstream_rename(theirs: str, ours: str) -> None:
     assert "file-moved" in rules
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("now", [None, "instance/app/web.yaml", "old/web.yaml"])
 @pytest.mark.parametrize("new", ["defaults.yaml", "instance/app/helm/values.yaml"])
 def test_a_file_is_followed_without_its_neighbours(new: str, now: str | None) -> None:
@@ -100,6 +101,7 @@ VARIANTS = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", VARIANTS)
 @pytest.mark.parametrize("size", ["3", "9"])
 def test_variants_match_only_by_equal_text(name: str, size: str) -> None:
@@ -131,6 +133,7 @@ FOLDERS: dict[str, tuple[dict[str, str], dict[str, str], dict[str, str], bool]] 
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("kind", ["yaml", "md"])
 @pytest.mark.parametrize(
     ("old", "new", "end"),
@@ -171,6 +174,7 @@ def test_name_words_distinguish_similar_files(old: str, new: str, *, is_one: boo
     assert files == beside | (both if is_one else {new: theirs, old: ours})
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", FOLDERS)
 @pytest.mark.parametrize("file", ["values.yaml", "README.md", "templates/all.yaml"])
 def test_edits_follow_a_renamed_directory(name: str, file: str) -> None:
@@ -233,6 +237,7 @@ shop:
 """
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("old", "new"),
     [
@@ -289,6 +294,7 @@ UNREADABLE = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", UNREADABLE)
 def test_yaml_that_can_only_be_merged_by_lines_is_followed(name: str) -> None:
     old = UNREADABLE[name]

@@ -132,6 +132,7 @@ def build_inputs(files):
     ]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("seed", seeds(300, default=20))
 def test_a_rename_changes_nothing_and_added_patches_arrive_unchanged(seed):
     sides, plain, with_rename = merges(seed)

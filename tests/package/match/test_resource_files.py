@@ -63,6 +63,7 @@ A, B, C = map(resource, "abc")
 EXACT = Policy(matching="exact")
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("original", "upstream", "local", "expected"),
     [

@@ -186,6 +186,7 @@ def ingress(backend: str) -> str:
     return resource("shop", f"spec:\n  service: {backend}\n", kind="Ingress")
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("before", "after", "edit", "is_one"),
     [
@@ -475,6 +476,7 @@ def overlay(folder: str, level: str, image: str = "shop:1", more: str = "") -> F
     }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("old", "new", "levels"),
     [

@@ -40,6 +40,7 @@ def effect(old, new):
     return judged(old, new, to="v1.1.0")[1]
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("old", "new", "expected"),
     [

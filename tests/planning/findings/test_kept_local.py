@@ -9,6 +9,7 @@ from pkgupdate.planning.findings.kept_local import notes_on_kept_values
 LINES = ("one\ntwo\nthree\n", "one\ntwo\n3\n", "1\ntwo\nthree\n")
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("name", "form", "values", "count"),
     [

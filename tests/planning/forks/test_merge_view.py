@@ -34,6 +34,7 @@ def merged(*sides, updates_root=True, **policy):
     return changed_tree(sides[2], merge.changes), collisions
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("seed", range(10))
 def test_a_forks_version_never_collides(seed):
     rng = random.Random(seed)

@@ -32,6 +32,7 @@ def merged(values, apps=("1", "1", "1"), **policy):
     return data, chart["appVersion"], any(d.kind is Kind.COLLISION for d in merge.decisions)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("shape", SHAPES.values(), ids=SHAPES)
 @pytest.mark.parametrize("name", ["acme/shield", "acme/controller"])
 @pytest.mark.parametrize(

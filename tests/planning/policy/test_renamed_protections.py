@@ -39,6 +39,7 @@ def planned(name, upstream, own=None, *, is_stored=True):
     return [change for change in plan.changes if change.path == POLICY_FILE], policy
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("name", "upstream", "own", "expected"),
     [

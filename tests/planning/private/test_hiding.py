@@ -28,6 +28,7 @@ def hiding(files=(), *, texts=PRIVATE, derived=(), has_mutators=False):
     return Hiding(PrivateInputs(storage, work(before, {})), derived, set(files))
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("message", "shown"),
     [
@@ -72,6 +73,7 @@ def decision(kind=Kind.COLLISION, **fields):
     return Decision(kind, Rule.CHOICE, **{"file": "b.yaml", "local": "own", **fields})
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("side", ["original", "upstream", "local", "result"])
 @pytest.mark.parametrize(
     ("value", "is_secret"),

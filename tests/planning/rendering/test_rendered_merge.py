@@ -230,6 +230,7 @@ def test_an_own_resource_equals_a_fresh_render_or_has_a_warning(seed):
     assert is_rendered or not differing
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("steps", "is_rendered", "stale"),
     [
@@ -254,6 +255,7 @@ def test_old_output_in_an_own_resource_warns_by_field(steps, is_rendered, stale)
     assert stale or parsed(result) == parsed(rendered(tree(new | OWN)))
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("steps", [[COPY], [COPY, LABELS]], ids=["same steps", "a new step"])
 def test_the_first_render_of_a_copy_acts_once_on_an_own_resource(steps, monkeypatch):
     monkeypatch.setattr(CopyHistory, "first_files", set(APPENDING))
@@ -372,6 +374,7 @@ def test_latest_is_replaced_only_if_no_container_starts(code):
         assert rendering.substituted == ({"set-labels:latest": "v0.2.1"} if code else {})
 
 
+@pytest.mark.integration
 def test_a_new_step_that_moves_a_local_resource_warns():
     files = {"Kptfile": kptfile(LABELS), CONTEXT: context("shop"), "a.yaml": config_map("a")}
     own = {"own.yaml": config_map("own", {"namespace": "monitoring"})}
@@ -416,6 +419,7 @@ def with_desk(setting, *desks, **data):
     return files
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("local", "warnings"),
     [
@@ -440,6 +444,7 @@ def test_a_hand_edit_that_upstream_adopts_does_not_warn():
     assert update(*map(tree, versions))[1] == []
 
 
+@pytest.mark.integration
 def test_a_moved_file_that_was_never_rendered_has_no_hand_edit():
     original = with_desk("front", "unset")
     local = {"Kptfile": original["Kptfile"], "mine.yaml": original["a.yaml"]}
@@ -664,6 +669,7 @@ def with_size(setting, value, comment=" # kpt-set: ${cup}"):
     return MemoryTree({path: text.encode() for path, text in files.items()})
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("value", "upstream", "findings"),
     [
@@ -722,6 +728,7 @@ ON_FRONT = NOTES | {"selectors": [{"labels": {"tier": "front"}}]}
 FRONT = {"labels": {"tier": "front"}}
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("upstream", "findings"),
     [

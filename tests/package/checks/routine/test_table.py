@@ -157,6 +157,7 @@ def test_a_routine_change_needs_no_review(name):
     assert findings(*ROUTINE[name]) == []
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", NOT_ROUTINE)
 def test_any_other_change_needs_one(name):
     assert not_routine(*NOT_ROUTINE[name])
@@ -226,6 +227,7 @@ def in_list(schema):
     return {"properties": {"list": {"type": "array", "items": schema}, "z": {"type": "string"}}}
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("style", WRITERS)
 @pytest.mark.parametrize(
     ("old", "new", "expected"),
