@@ -38,7 +38,7 @@ def diff_maps(
     """Create the patch from `original` to `modified`, limited to `scope`.
 
     retain_keys: add `$retainKeys` to a non-empty patch.
-    Raises PatchError with one of the codes of docs/patches.md.
+    Raises PatchError with one of the `patch-` codes of docs/errors.md.
     """
     patch: Map = {}
     for key, value in modified.items():

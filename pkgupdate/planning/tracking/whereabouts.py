@@ -4,7 +4,8 @@ The package lacks the ConfigMap `web`, and another file of the repository has on
 
     that other definition                                              its fate
     one commit took it out of the package's file, and put it there     MOVED
-    the same, but that file is `pkgupdate-ignore`, or another's        GIVEN_AWAY
+    the same, but that file has the attribute `pkgupdate-ignore`       GIVEN_AWAY
+    the same, but another package owns that file                       GIVEN_AWAY
     one commit put it there and into a second file                     UNKNOWN
     belongs to a twin: another copy of the same upstream               OTHER_COPY
     was not moved, and is in another namespace or package              OTHER_COPY
