@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from pkgupdate.schema.entries import SchemaEntry as SchemaEntry
     from pkgupdate.schema.schema import ListRule as ListRule
 
-__version__ = "1.2.0"
+__version__ = "1.3.0"
 
 _HOMES = {
     "Decision": "merge.decisions",

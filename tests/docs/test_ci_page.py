@@ -223,5 +223,5 @@ def test_ci_recipes_are_valid_yaml_and_use_existing_options(recipe: str) -> None
 
 @pytest.mark.parametrize("template", ["actions-updates.yml", "actions-check.yml", "gitlab.yml"])
 def test_the_recipes_are_those_that_setup_writes(template: str) -> None:
-    requirement = "pkgupdate[rules,locked] @ git+https://git.example.com/tools/pkgupdate.git@v1.2.0"
+    requirement = "pkgupdate[rules,locked] @ git+https://git.example.com/tools/pkgupdate.git@v1.3.0"
     assert render_template(template, requirement, ["kustomize"]) in blocks("yaml")
