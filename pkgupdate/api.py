@@ -131,7 +131,7 @@ def plan(
     policy: defaults to the package's policy file. Other settings come from the environment, the
         policy file and the user config, as on the command line.
     original: the merge base; defaults to the locked commit.
-    accept_upstream: if the base is unknown, let upstream win wherever files differ.
+    accept_upstream: if the base is unknown, let upstream win collisions, except in Secrets.
     options: further options of `pkgupdate update`, such as `offline` or `set={"zone": "east"}`.
     Raises PkgUpdateError, but not for collisions or warnings: they are in the plan.
     """

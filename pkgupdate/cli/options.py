@@ -440,7 +440,7 @@ AcceptUpstreamOption = Annotated[
     bool,
     typer.Option(
         "--accept-upstream",
-        help="If the merge base is unknown, let upstream win wherever files differ.",
+        help="If the merge base is unknown, let upstream win collisions, except in Secrets.",
     ),
 ]
 RememberOption = Annotated[

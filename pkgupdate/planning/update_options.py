@@ -195,7 +195,7 @@ class UpdateRequest(NamedTuple):
     resolved: the root package's `ref`, if it is already resolved.
     in_place_of: maps a ref's current commit to an earlier commit to use instead.
     original: the merge base; None uses `upstreamLock`.
-    accept_upstream: if the merge base is unknown, let upstream win wherever files differ.
+    accept_upstream: if the merge base is unknown, let upstream win collisions, except in Secrets.
     moved: the successors of upstream paths, where renames are ambiguous; empty means deleted.
     setters: the values of `--set`, by name. asks_setters: each new or changed one gets a decision.
     remember: infer further rules from the copy, and store them in its policy file.
