@@ -210,6 +210,8 @@ STAND_INS = {
     "scripts/environment": "prepare() { :; }",
     "scripts/test": 'echo "pytest $VENV $*"; [ -z "$TESTS_FAIL" ] || exit 1'
     '\n[ -z "$COVERAGE_FILE" ] || touch "$COVERAGE_FILE"',
+    **{f"scripts/{name}": "" for name in ("docs", "release", "smoke-wheel")},
+    **{f".venv/bin/{name}": "" for name in ("ruff", "mypy", "check-jsonschema", "zizmor")},
     ".venv/bin/python": 'case "$*" in *coverage\\ r*) echo floor; exit $FLOOR; esac; echo true',
 }
 
@@ -239,6 +241,14 @@ def pytest_runs(done):
 def test_only_a_full_run_passes_the_option_to_each_test_stage(ci_run, mode):
     runs = pytest_runs(ci_run(*mode, "tests", "newer-tests"))
     assert ["--full" in run for run in runs] == [bool(mode)] * 2
+
+
+@pytest.mark.parametrize(
+    ("words", "is_sample"), [([], True), (["full"], False), (["newer-tests"], False)]
+)
+def test_only_a_default_run_of_all_stages_samples_the_newer_tests(ci_run, words, is_sample):
+    *_, newer_tests = pytest_runs(ci_run(*words))
+    assert (newer_tests[1], "--splits=3" in newer_tests) == (".venv-python3.15", is_sample)
 
 
 def test_a_plain_run_differs_from_a_part_only_in_its_selection(ci_run):

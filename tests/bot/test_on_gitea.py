@@ -115,6 +115,7 @@ def test_clean_releases_merge_and_the_others_wait(runner, gitea):
     assert proposed["title"] == "Update p from v1.1.0 to v2.0.1"
 
 
+@pytest.mark.sweep(1)
 @pytest.mark.parametrize(
     "rule", [["--encrypted-regex=^(data|stringData)$"], []], ids=["data-only", "default"]
 )

@@ -58,6 +58,7 @@ def try_commands(history, *options, planted=None):
 
 
 @pytest.mark.slow
+@pytest.mark.full
 @pytest.mark.timeout(400)
 def test_every_command_works_and_all_ways_to_update_agree(history):
     done = try_commands(history, "git")
