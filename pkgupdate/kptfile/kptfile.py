@@ -305,7 +305,7 @@ class Kptfile:
                 "differences are local changes",
                 hint=f"find that version: {command('adopt', PKG)}\n"
                 f"or specify it: {command('update', PKG, '--original', 'TAG', ref=REF)}\n"
-                "or let upstream win wherever files differ: --accept-upstream",
+                "or let upstream win the collisions: --accept-upstream",
             )
         return self.lock
 

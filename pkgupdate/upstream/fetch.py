@@ -310,5 +310,5 @@ def commit_gone_error(commit: str, repo: str) -> UpstreamError:
         hint="if this is the package's locked commit, specify another version with the same "
         f"content:\n{command('update', PKG, '--original', 'TAG')}\n"
         "or set upstreamLock.git.commit\n"
-        "or let upstream win wherever files differ: --accept-upstream",
+        "or let upstream win the collisions: --accept-upstream",
     )
