@@ -7,6 +7,7 @@ number; if told to delete them, it gives the same path to the next test.
 import os
 import re
 import shutil
+from contextlib import suppress
 from itertools import count
 from pathlib import Path
 
@@ -22,6 +23,7 @@ def tmp_path(request, tmp_path_factory):
     folder = tmp_path_factory.mktemp(f"{name}_{next(_numbers)}", numbered=False)
     failures, working_directory = request.session.testsfailed, Path.cwd()
     yield folder
-    os.chdir(working_directory)
+    with suppress(FileNotFoundError):  # the test may have moved it
+        os.chdir(working_directory)
     if request.session.testsfailed == failures:
         shutil.rmtree(folder, ignore_errors=True)
