@@ -40,6 +40,7 @@ LAYOUTS = {
 }
 
 
+@pytest.mark.matrix("path", "layout")
 @pytest.mark.parametrize("path", ["", "/all.yaml"])
 @pytest.mark.parametrize("layout", LAYOUTS)
 def test_adopted_copy_can_be_updated(fork, base, layout, path):

@@ -62,6 +62,7 @@ def flux_asset(fork, tmp_path):
         yield f"{web.url}/{{version}}.yaml"
 
 
+@pytest.mark.matrix("namespace", "line_end")
 @pytest.mark.parametrize("namespace", [FLUX, "gitops"])
 @pytest.mark.parametrize("line_end", ["\n", "\r\n"])
 def test_flux_follows_its_export_over_three_releases(fork, flux_asset, namespace, line_end):

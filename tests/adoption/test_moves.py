@@ -35,6 +35,7 @@ def directories():
     return {kptfile[section]["git"]["directory"] for section in ("upstream", "upstreamLock")}
 
 
+@pytest.mark.matrix("file", "folder")
 @pytest.mark.parametrize("file", ["", "/a.yaml"])
 @pytest.mark.parametrize("folder", ["old", "new"])
 def test_commands_follow_a_path_that_upstream_moved(moved, folder, file):

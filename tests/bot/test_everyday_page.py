@@ -63,6 +63,7 @@ def commit_move(runner, old, new):
     runner.push({})
 
 
+@pytest.mark.matrix("requests", "state", "result")
 @pytest.mark.parametrize("requests", ["each", "one"])
 @pytest.mark.parametrize(("state", "result"), [("closed", "1 declined"), ("merged", "(reverted)")])
 def test_a_decline_or_a_revert_outlives_two_moves(runner, host, requests, state, result):

@@ -51,7 +51,7 @@ def with_earlier_request(server):
 
 @pytest.mark.integration
 @every_plan
-@pytest.mark.parametrize("seed", seeds(200, default=20))
+@pytest.mark.parametrize("seed", seeds(200, default=10))
 def test_a_commit_merges_exactly_in_the_first_run_after_all_checks_passed(plan, seed):
     server, chance, release = with_earlier_request(PLANS[plan]()), random.Random(seed), 0
     for _ in range(150):

@@ -255,6 +255,7 @@ WALKS = {
 }
 
 
+@pytest.mark.matrix("is_interrupted", "steps", "own", "code")
 @pytest.mark.parametrize("is_interrupted", [False, True])
 @pytest.mark.parametrize(("steps", "own", "code"), WALKS.values(), ids=WALKS)
 def test_a_walk_is_judged_by_its_last_commit(

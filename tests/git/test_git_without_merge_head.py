@@ -56,6 +56,7 @@ QUIET = {
 }
 
 
+@pytest.mark.matrix("command", "branch", "finding")
 @pytest.mark.parametrize("command", QUIET.values(), ids=QUIET)
 @pytest.mark.parametrize(
     ("branch", "finding"), [("clash", "conflict-markers"), ("twice", "duplicate-resource")]

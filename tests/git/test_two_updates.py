@@ -158,6 +158,7 @@ def switch_to_clone(fork, monkeypatch, *options):
     monkeypatch.setenv("PKGUPDATE_CACHE_DIR", str(clone.parent / "empty"))
 
 
+@pytest.mark.matrix("is_cloned", "other", "main")
 @kinds
 @pytest.mark.parametrize("is_cloned", [False, True])
 @pytest.mark.parametrize(("other", "main"), [(2, 3), (3, 2)])

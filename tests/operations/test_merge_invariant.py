@@ -179,7 +179,7 @@ def combine(user, operation, local):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", seeds(200, default=4))
+@pytest.mark.parametrize("seed", seeds(200, default=2))
 def test_commit_has_the_locked_version_and_the_edits_of_both_branches(
     fork, seed, tmp_path, monkeypatch
 ):
@@ -280,7 +280,7 @@ def commit_steps(fork, rng, branch, decisive):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", seeds(120, default=4))
+@pytest.mark.parametrize("seed", seeds(120, default=2))
 def test_deletion_is_not_undone_by_a_move(fork, seed, monkeypatch):
     rng = random.Random(seed)
     operation = OPERATIONS[seed % 4]

@@ -179,7 +179,7 @@ def add_uncommitted_work(name):
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "seed",
-    [CLEAN_PICK if n == CLEAN_PICK else seed for n, seed in enumerate(seeds(320, default=16))],
+    [CLEAN_PICK if n == CLEAN_PICK else seed for n, seed in enumerate(seeds(320, default=8))],
 )
 def test_result_and_uncommitted_work(fork, seed, tmp_path, monkeypatch):
     rng, way = random.Random(seed), WAYS[seed % len(WAYS)]

@@ -27,7 +27,7 @@ def versions_of(seed):
 
 
 @pytest.mark.parametrize("route", ["merge", "stash"])
-@pytest.mark.parametrize("seed", seeds(9, default=3))
+@pytest.mark.parametrize("seed", seeds(9, default=2))
 def test_the_result_is_the_later_version(fork, monkeypatch, seed, route):
     editor = ("nobody", "other", "main")[seed % 3]
     versions = [*versions_of(seed)]

@@ -139,7 +139,7 @@ def edited(chance):
     return START | {key: chance.choice(OTHERS[key]) for key in keys}
 
 
-@pytest.mark.parametrize("seed", seeds(60, default=10))
+@pytest.mark.parametrize("seed", seeds(60, default=5))
 def test_a_protection_withholds_only_what_it_names(seed, fork, tmp_path):
     chance = random.Random(seed)
     values = [START, edited(chance), edited(chance)]

@@ -94,7 +94,7 @@ def random_history(chance):
     return commits, (image, [*flags, "mine"])
 
 
-@pytest.mark.parametrize("seed", seeds(40, default=3))
+@pytest.mark.parametrize("seed", seeds(40, default=2))
 def test_an_unrelated_image_changes_neither_the_base_nor_the_selected_version(fork, seed):
     chance = random.Random(seed)
     commits, copied = random_history(chance)

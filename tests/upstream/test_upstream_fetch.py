@@ -153,6 +153,7 @@ def test_only_two_commits_are_fetched(two: tuple[Repo, str, str]) -> None:
     assert stored.count(b" commit ") == 2
 
 
+@pytest.mark.matrix("allow_ids", "protocol")
 @pytest.mark.parametrize("allow_ids", [True, False])
 @pytest.mark.parametrize("protocol", ["0", "2"])
 @pytest.mark.slow

@@ -335,6 +335,7 @@ def test_a_rollback_two_stages_back_needs_a_review(team):
     assert f"in dev/gate, {OLD_IMAGE}" in team.objection()
 
 
+@pytest.mark.matrix("event", "is_retried")
 @pytest.mark.parametrize("event", ["pull", "rename"])
 @pytest.mark.parametrize("is_retried", [False, True])
 def test_an_unrelated_event_changes_nothing(team, event, is_retried):

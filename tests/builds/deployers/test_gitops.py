@@ -363,6 +363,7 @@ def broken(local):
     return {path: f"{text}\tprune: true\n" for path, text in local.items()}
 
 
+@pytest.mark.matrix("package", "local")
 @pytest.mark.parametrize("package", [BASE, PLAIN], ids=["kustomization", "plain"])
 @pytest.mark.parametrize(
     "local",

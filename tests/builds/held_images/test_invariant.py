@@ -90,7 +90,7 @@ def built_versions(folder):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", seeds(300, default=12))
+@pytest.mark.parametrize("seed", seeds(300, default=6))
 def test_held_image_is_reported_just_if_kustomize_keeps_a_raised_image(site, seed):
     chance = random.Random(seed)
     places = {name: chance.choice(["file", "base", "prod", "patch"]) for name in NAMES}

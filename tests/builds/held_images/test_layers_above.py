@@ -186,7 +186,7 @@ def fork(tmp_path, run, monkeypatch, processes):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", seeds(300, default=14))
+@pytest.mark.parametrize("seed", seeds(300, default=7))
 def test_an_update_is_clean_just_if_the_new_image_runs(fork, monkeypatch, seed):
     for name in ("helm", "kustomize"):
         monkeypatch.setenv("PATH", str(Path(program(name)).parent), prepend=":")

@@ -119,7 +119,7 @@ def generate(seed):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", seeds(400, default=25))
+@pytest.mark.parametrize("seed", seeds(400, default=13))
 def test_the_result_deploys_the_entries_of_both_sides_in_any_spelling(seed, tmp_path):
     sides, expected, comments = generate(seed)
 

@@ -55,6 +55,7 @@ def random_versions(chance):
     return version("0", 0), version("new", 0.6) + added, version("own", chance.choice([0, 0.3]))
 
 
+@pytest.mark.matrix("form", "setting")
 @pytest.mark.integration
 @pytest.mark.parametrize("form", FORMS)
 @pytest.mark.parametrize("setting", ["protected", "scope"])

@@ -30,7 +30,7 @@ from tests.support.password_patterns import without_password_patterns
 from tests.support.private_team import Team
 from tests.support.private_upstreams import IGNORED, VERSIONS
 from tests.support.registry_fixtures import programs
-from tests.support.seeds import seeds
+from tests.support.seeds import full_only, seeds
 
 __all__ = ["programs"]
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("programs")]
@@ -62,6 +62,15 @@ HISTORIES = {
     "generator": ("generator", "ignored", ()),
 }
 FILTER_NAMES = ("age", "tidy", "x")
+# Each repeats a source and a way to keep files out of Git that other histories have.
+REPEATING = (
+    "filtered-manifest",
+    "decrypted-manifest",
+    "ignored-setters-and-kpt",
+    "ignored-replacement-source",
+    "git-crypt-manifest",
+    "git-crypt-values",
+)
 WITHOUT_PATTERNS = ("ignored-setters", "git-crypt-values")
 
 
@@ -305,7 +314,9 @@ def _replace(name, pattern, text):
 
 
 @pytest.mark.parametrize("seed", seeds(8, default=1))
-@pytest.mark.parametrize("name", HISTORIES)
+@pytest.mark.parametrize(
+    "name", [*(n for n in HISTORIES if n not in REPEATING), *full_only(*REPEATING)]
+)
 def test_what_reaches_git_does_not_depend_on_a_secret(name, seed, tmp_path, run, monkeypatch):
     compare_two_teams(name, seed, tmp_path, run, monkeypatch)
 

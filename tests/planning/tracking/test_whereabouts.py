@@ -148,6 +148,7 @@ def test_a_sparse_checkout_does_not_hide_a_moved_resource(team):
     assert OUTSIDE in team.update("sys", "1.0.1")["not-applied"]
 
 
+@pytest.mark.matrix("path", "save")
 @both_layouts
 @pytest.mark.parametrize("path", [FILE, BESIDE, OUTSIDE])
 @pytest.mark.parametrize(
