@@ -34,7 +34,9 @@ def range_to_constraint(versions: str, present: str) -> str:
         return ""
     number = version.text if version.is_prerelease else ".".join(map(str, version.numbers))
     if versions in ("minor", "patch"):
-        return f"{'^' if versions == 'minor' else '~'}{number}"
+        # `^0.0.3` would allow no other version, not even the patches that `patch` allows.
+        is_caret = versions == "minor" and version.numbers[:2] != (0, 0)
+        return f"^{number}" if is_caret else f"~{number}"
     return "||".join(f"{choice.strip()},>={number}" for choice in versions.split("||"))
 
 

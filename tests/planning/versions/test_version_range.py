@@ -75,3 +75,11 @@ def test_fleet_uses_the_range_of_a_repository(released):
 def test_invalid_range_is_refused(released, text):
     released.get("v1.0.0", {"pkgupdate.yaml": f"{POLICY}range: {text}\n"})
     assert "error[bad-setting]: range cannot be" in released.run("update", "p").err
+
+
+@pytest.mark.parametrize("versions", ["minor", "patch"])
+def test_minor_takes_the_patches_of_version_0_0(fork, versions):
+    for tag in ("v0.0.3", "v0.0.4", "v0.1.0"):
+        fork.release({"cm.yaml": config_map(version=tag)}, tag)
+    fork.get("v0.0.3", {"../pkgupdate.yaml": f"{POLICY}range: {versions}\n"})
+    assert pkgupdate.plan("p").packages[0].to_ref == "v0.0.4"
