@@ -345,6 +345,7 @@ def test_refused_merge_prints_no_merged_text(run: Run, sides: list[str]) -> None
     refused = ("merge", *sides, "--output", "-", "--on-conflict", "fail")
     outcome = run(*refused)
     assert outcome.code == 3
-    assert outcome.out.startswith("Collisions (")
+    assert outcome.out == ""
+    assert outcome.err.startswith("Collisions (")
     assert "error[collisions]" in outcome.err
     assert "output" not in json.loads(run(*refused, "--format", "json").out)

@@ -89,12 +89,13 @@ def merge(
     )
     if not refused:
         sides.write_result(merged)
-    if output != "-" or refused:
+    if output != "-" or (refused and form is Format.JSON):
         print_report(report, form, config.policy())
     elif form is Format.JSON:
         print_report(report, form, output=sides.result_text(merged))
     else:
-        console.print_data(sides.result_text(merged))
+        if not refused:
+            console.print_data(sides.result_text(merged))
         console.print_note(format_report(report, form, config.policy()).rstrip("\n"))
     if refused:
         fill_in(refused, root or PKG)
