@@ -7,6 +7,7 @@ import pytest
 
 from tests.support.deployers import BASE, NEW_TAG, PLAIN, URL, argo, builds, flux, resource
 from tests.support.forked_charts import CHART, DROPS_BACKUP, MOVES_PROD, WITH_PROD
+from tests.support.forks import config_map
 from tests.support.team_files import helm_application, helm_release
 
 VALUES = "backup:\n  enabled: true\n"
@@ -205,6 +206,15 @@ def test_unchecked_values_can_be_waived(site):
 def test_a_removed_path_is_found_in_json(site, text):
     site.prepare(WITH_PROD, MOVES_PROD, {"app.json": text})
     assert [warning[:2] for warning in site.warnings()] == [("dangling-reference", "../app.json")]
+
+
+@pytest.mark.parametrize("is_swapped", [False, True])
+def test_a_resource_that_leaves_a_folder_is_found_if_another_takes_its_place(site, is_swapped):
+    web, settings = PLAIN["web.yaml"], config_map("settings", a="b")
+    old = {"prod/all.yaml": web} | ({"lab/all.yaml": settings} if is_swapped else {})
+    new = {"prod/all.yaml": settings, "lab/all.yaml": web}
+    site.prepare(old, new, {"app.yaml": "folder: base/prod\n"})
+    assert [warning[:2] for warning in site.warnings()] == [("dangling-reference", "../app.yaml")]
 
 
 @pytest.mark.parametrize(

@@ -36,7 +36,7 @@ from pkgupdate.builds.usage import Reader
 from pkgupdate.document.encoding import file_text
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.file_types import KUSTOMIZATIONS, is_kustomization
-from pkgupdate.package.model.manifests import split_manifests
+from pkgupdate.package.model.manifests import resource_names
 from pkgupdate.package.model.sources import ancestors, is_below, path_in
 from pkgupdate.references.fields import value_at_path
 from pkgupdate.util.file_names import CHART_FILE, MANIFEST_SUFFIXES
@@ -144,7 +144,8 @@ class _Removals:
         arrivals: dict[tuple[str, str], set[str]] = defaultdict(set)
         departures: list[tuple[str, tuple[str, str]]] = []
         for path in self._changed:
-            old, new = _resources(self._before, path), _resources(self._after.read, path)
+            old = resource_names(path, file_text(self._before(path)))
+            new = resource_names(path, file_text(self._after.read(path)))
             departures += ((path, resource) for resource in old - new)
             for resource in new - old:
                 arrivals[resource].add(path)
@@ -199,8 +200,3 @@ class _Removals:
 
 def _is_manifest(path: str) -> bool:
     return path.endswith(MANIFEST_SUFFIXES) or is_kustomization(path)
-
-
-def _resources(read: Reader, path: str) -> set[tuple[str, str]]:
-    text = file_text(read(path)) if path.endswith(MANIFEST_SUFFIXES) else ""
-    return {(m.kind, m.name) for m in split_manifests(path, text) if m.name}

@@ -11,11 +11,19 @@ from pkgupdate.package.model.identity import document_identity
 from pkgupdate.package.tree import Tree
 from pkgupdate.references.index import Manifest, ReferenceIndex
 from pkgupdate.schema.lists import LIST, expand_list, is_list_data
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 
 
 def split_manifests(path: str, text: str) -> Sequence[Manifest]:
     """Return the documents of a YAML file. A `List` is followed by its items."""
     return [manifest for part in Stream(text, name=path).parts for manifest in _with_items(part)]
+
+
+def resource_names(path: str, text: str) -> set[tuple[str, str]]:
+    """Return the kind and the name of each resource in a file of any type."""
+    if not path.endswith(MANIFEST_SUFFIXES):
+        return set()
+    return {(m.kind, m.name) for m in split_manifests(path, text) if m.name}
 
 
 def abridged_manifests(paths: Iterable[str], read: Callable[[str], str]) -> Sequence[Manifest]:

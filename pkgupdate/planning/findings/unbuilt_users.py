@@ -12,8 +12,10 @@ from collections.abc import Callable, Iterator, Mapping, Sequence, Set
 from functools import cache
 from typing import TYPE_CHECKING, Final, NamedTuple
 
+from pkgupdate.document.encoding import file_text
 from pkgupdate.field_paths import format_path
 from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.package.model.manifests import index_of_tree, resource_names
 from pkgupdate.package.model.sources import is_below, parent_folders, path_in
 from pkgupdate.planning.trees import Workspace
 from pkgupdate.references.files import join_path, relative_path
@@ -60,12 +62,13 @@ def search_unbuilt_users(
     """
     files = cache(open_files)
     warnings: list[MergeWarning] = []
-    if any(map(_may_remove_path, change.files)):
+    charts = _changed_charts(change)
+    if any(_may_remove_path(file, charts) for file in change.files):
         from pkgupdate.builds.search.removed_paths import removed_path_warnings
 
         warnings += removed_path_warnings(files(), followed())
     notes: list[NamedNote] = []
-    for chart in _changed_charts(change):
+    for chart in charts:
         if dropped := _dropped_values(change, chart):
             warnings += _unread_value_warnings(files(), chart, dropped, known)
             notes += _unknown_user_notes(files(), chart, dropped)
@@ -73,11 +76,16 @@ def search_unbuilt_users(
     return UnbuiltFindings(warnings, notes)
 
 
-def _may_remove_path(file: FileChange) -> bool:
+def _may_remove_path(file: FileChange, charts: Sequence[str]) -> bool:
     """A resource that leaves a file may leave its folder too."""
     if file.before is None or file.after is None:
         return file.after is None
-    return file.after.content.count(b"kind:") < file.before.content.count(b"kind:")
+    # Only Helm deploys these, and wherever they are. Trying to parse them would take long.
+    if any(is_below(file.path, path_in(chart, "templates")) for chart in charts):
+        return False
+    before = resource_names(file.path, file_text(file.before))
+    after = resource_names(file.path, file_text(file.after))
+    return not before <= after
 
 
 def _changed_charts(change: PackageChange) -> list[str]:
@@ -88,7 +96,6 @@ def _changed_charts(change: PackageChange) -> list[str]:
 def _dropped_values(change: PackageChange, chart: str) -> DroppedValues | None:
     """Compare the versions of the innermost package around a chart."""
     from pkgupdate.package.checks.helm_values import dropped_values
-    from pkgupdate.package.model.manifests import index_of_tree
 
     around = [directory for directory in change.merges if is_below(f"{chart}/", directory)]
     if not around:
