@@ -67,10 +67,8 @@ class MemberRepository(TeamRepository):
         """That of the inventory."""
         return [self._repository.repo]
 
-    def search(self, words: Collection[str], *, only_yaml: bool = False) -> Iterable[str]:
+    def search(self, words: Collection[str]) -> Iterable[str]:
         """Fetch all manifests and kustomizations at once. A server cannot search them."""
-        if only_yaml:  # reading one of them fetches all
-            return self.entries.keys()
         paths = [p for p in self.paths if may_define_resources(p) or p.endswith(YAML_SUFFIXES)]
         self._fetch(paths)
         return paths

@@ -45,7 +45,7 @@ class MemoryRepository(TeamRepository):
     def remote_urls(self):
         return []
 
-    def search(self, words, *, only_yaml=False):
+    def search(self, words):
         return self.paths
 
     def _run_query(self, *arguments):

@@ -33,7 +33,7 @@ from pkgupdate.planning.trees import changes_between
 from pkgupdate.planning.update_options import PackageSettings
 from pkgupdate.references.files import referenced_files
 from pkgupdate.settings.config import Config
-from pkgupdate.util.file_names import YAML_SUFFIXES
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.util.package_site import site_among
 from pkgupdate.util.repository import find_repository
 from pkgupdate.util.runner import shared_runs
@@ -67,7 +67,7 @@ def has_changed_overlay(root: Path, state: MergeState, package: str, paths: Set[
             if file := users.after(name):
                 pending += (name, *referenced_files(name, decode_lenient(file.content)))
     # Flux and Argo CD can patch the package too.
-    changed = (users.after(path) for path in paths if path.endswith(YAML_SUFFIXES))
+    changed = (users.after(path) for path in paths if path.endswith(MANIFEST_SUFFIXES))
     has_deployer = any(file and may_have_gitops_resources(file.content) for file in changed)
     return not inputs.isdisjoint(paths) or (bool(users.folders) and has_deployer)
 

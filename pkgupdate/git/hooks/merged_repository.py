@@ -42,7 +42,7 @@ class MergedRepository(WorkTree):
             return file
         return self._read_stored(path)
 
-    def search(self, words: Collection[str], *, only_yaml: bool = False) -> Iterable[str]:
+    def search(self, words: Collection[str]) -> Iterable[str]:
         """Git searches its own index, which may lack what the merge changes."""
         changed = differing_paths(self._tree, self._other)
-        return changed.union(self._search_index(words, only_yaml=only_yaml))
+        return changed.union(self._search_index(words))

@@ -17,7 +17,7 @@ from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.planning.tracking.team_repository import LINK_MODE, TeamRepository, WorkTree
 from pkgupdate.secrets.printable import printable
-from pkgupdate.util.file_names import YAML_SUFFIXES
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.util.listing import abbreviate_names
 from pkgupdate.util.repository import find_repository
 from pkgupdate.verdict.notes import NamedNote, Note
@@ -58,7 +58,9 @@ class RepositoryFiles(NamedTuple):
         kustomizations = {*self.kustomizations, *filter(is_kustomization, more_paths)}
         folders = kustomizations_using_package(owner.site.folder, kustomizations, (before, after))
         users, paths = Users(folders, before, after), [*self.paths, *more_paths]
-        if not any(path.endswith(YAML_SUFFIXES) and not owner.owns_path(path) for path in paths):
+        if not any(
+            path.endswith(MANIFEST_SUFFIXES) and not owner.owns_path(path) for path in paths
+        ):
             return users  # this spares a search
         deployers = self.deployer_files()
         return with_gitops_files(users, owner, paths, deployers, self.remotes, may_build=may_build)
@@ -118,10 +120,10 @@ class _Reader:
     def deployer_files(self) -> list[str]:
         candidates: Iterable[str] = ()
         try:
-            candidates = self._repository.search(GITOPS_APIS, only_yaml=True)
+            candidates = self._repository.search(GITOPS_APIS)
         except PackageError as error:
             self._record(_UNKNOWN_FILES, error)
-        files = ((path, self.read(path)) for path in candidates if path.endswith(YAML_SUFFIXES))
+        files = ((path, self.read(path)) for path in candidates if path.endswith(MANIFEST_SUFFIXES))
         return sorted(p for p, file in files if file and may_have_gitops_resources(file.content))
 
     def _record(self, name: str, error: Exception) -> None:

@@ -19,7 +19,7 @@ from pkgupdate.package.model.sources import parent_folders, path_in
 from pkgupdate.package.tree import DiskTree
 from pkgupdate.secrets.printable import printable, sanitize_program_output
 from pkgupdate.upstream.gateway import Gateway, GitFailure
-from pkgupdate.util.file_names import MANIFEST_SUFFIXES, YAML_SUFFIXES
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.locks import locked_file
 from pkgupdate.util.permissions import is_denied
@@ -107,8 +107,6 @@ class TeamRepository(ABC):
         paths = [path]
         if self._may_deploy(path):
             paths += filter(self._may_deploy, self._stored_paths)
-        elif path.endswith(MANIFEST_SUFFIXES):
-            paths += (other for other in self._stored_paths if other.endswith(MANIFEST_SUFFIXES))
         try:
             self.contents(self.head, {self.entries[wanted][1]: wanted for wanted in paths})
         except PkgUpdateError as error:
@@ -116,8 +114,8 @@ class TeamRepository(ABC):
             raise
 
     def _may_deploy(self, path: str) -> bool:
-        """Any YAML file may belong to Flux or Argo CD, and any symlink may lead to a package."""
-        is_named_so = path.endswith(YAML_SUFFIXES) or is_kustomization(path) or is_kptfile(path)
+        """Any manifest may belong to Flux or Argo CD, and any symlink may lead to a package."""
+        is_named_so = path.endswith(MANIFEST_SUFFIXES) or is_kustomization(path) or is_kptfile(path)
         return is_named_so or self.entries[path][0] == LINK_MODE
 
     @property
@@ -144,11 +142,8 @@ class TeamRepository(ABC):
         """Return the addresses by which a deployer may know this repository."""
 
     @abstractmethod
-    def search(self, words: Collection[str], *, only_yaml: bool = False) -> Iterable[str]:
-        """Return at least the manifests and kustomizations that contain one of the words.
-
-        only_yaml: files with other suffixes may be left out.
-        """
+    def search(self, words: Collection[str]) -> Iterable[str]:
+        """Return at least the manifests and kustomizations that contain one of the words."""
 
     @abstractmethod
     def _run_query(self, *arguments: str) -> str:
@@ -364,13 +359,13 @@ class WorkTree(TeamRepository):
         settings = self._query("config", "--get-regexp", r"^remote\..*\.url$")
         return [line.partition(" ")[2] for line in plain_lines(settings)]
 
-    def search(self, words: Collection[str], *, only_yaml: bool = False) -> Iterable[str]:
+    def search(self, words: Collection[str]) -> Iterable[str]:
         """Git cannot search UTF-16, so all such files are returned."""
         # `grep --untracked` would skip the committed files that match a `.gitignore`.
-        paths = {*self._grep("--no-cached", words, only_yaml=only_yaml), *self._untracked_paths}
+        paths = {*self._grep("--no-cached", words), *self._untracked_paths}
         paths.update(self._unreadable_paths)
         if self._stored_paths:
-            paths.update(self._search_index(words, only_yaml=only_yaml))
+            paths.update(self._search_index(words))
         return paths
 
     @cached_property
@@ -379,13 +374,13 @@ class WorkTree(TeamRepository):
         searched = (path for path in self.entries if _is_searched(path))
         return [path for path in searched if is_denied(self._disk.full_path(path))]
 
-    def _search_index(self, words: Collection[str], *, only_yaml: bool) -> list[str]:
+    def _search_index(self, words: Collection[str]) -> list[str]:
         self._fetch_searched_files()
-        return self._grep("--cached", words, only_yaml=only_yaml)
+        return self._grep("--cached", words)
 
-    def _grep(self, scope: str, words: Collection[str], *, only_yaml: bool) -> list[str]:
+    def _grep(self, scope: str, words: Collection[str]) -> list[str]:
         patterns = b"\n".join((*map(os.fsencode, words), BOM_UTF16_LE, BOM_UTF16_BE))
-        names = [f":(icase)*{name}*" for name in (YAML_SUFFIXES if only_yaml else _SEARCHED_NAMES)]
+        names = [f":(icase)*{name}*" for name in _SEARCHED_NAMES]
         return _split(os.fsdecode(self._run(*_GREP, scope, "--", *names, stdin=patterns)))
 
     def deepen(self) -> bool:
@@ -473,7 +468,7 @@ class PastCommit(TeamRepository):
         """Those of today."""
         return self._repository.remote_urls()
 
-    def search(self, words: Collection[str], *, only_yaml: bool = False) -> Iterable[str]:
+    def search(self, words: Collection[str]) -> Iterable[str]:
         """Leave the search to the caller."""
         return self.paths
 

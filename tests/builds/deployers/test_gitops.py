@@ -6,6 +6,7 @@ from functools import partial
 from pathlib import Path
 
 import pytest
+import yaml
 
 from pkgupdate.builds.deployers.gitops import GitOpsOverlays
 from pkgupdate.builds.inputs import find_build_inputs
@@ -69,6 +70,19 @@ NEW_FILE = {"new.yaml": config_map("new", a="b")}
 def test_patch_that_loses_its_target_is_reported(site, package, upstream, local):
     site.prepare(package, upstream, local)
     assert lost_overrides(site, "prod/app.yaml#app") == ["spec.replicas"]
+
+
+@pytest.mark.parametrize("deployer", [flux, argo])
+@pytest.mark.parametrize(
+    ("indent", "start", "newline"),
+    [(None, "", "\n"), (2, "", "\n"), ("\t", "\ufeff", "\r\n")],
+    ids=["compact", "indented", "with a BOM, tabs and CRLF"],
+)
+def test_deployer_in_json_is_built(site, deployer, indent, start, newline):
+    data = yaml.safe_load(deployer(patches=PATCHES)["prod/app.yaml"])
+    text = start + json.dumps(data, indent=indent).replace("\n", newline)
+    site.prepare(BASE, RENAMED, {"prod/app.json": text})
+    assert lost_overrides(site, "prod/app.json#app") == ["spec.replicas"]
 
 
 @pytest.mark.parametrize(
