@@ -36,7 +36,7 @@ from pkgupdate.builds.usage import Reader
 from pkgupdate.document.encoding import file_text
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.file_types import KUSTOMIZATIONS, is_kustomization
-from pkgupdate.package.model.manifests import resource_names
+from pkgupdate.package.model.manifests import kinds_and_names
 from pkgupdate.package.model.sources import ancestors, is_below, path_in
 from pkgupdate.references.fields import value_at_path
 from pkgupdate.util.file_names import CHART_FILE, MANIFEST_SUFFIXES
@@ -144,8 +144,8 @@ class _Removals:
         arrivals: dict[tuple[str, str], set[str]] = defaultdict(set)
         departures: list[tuple[str, tuple[str, str]]] = []
         for path in self._changed:
-            old = resource_names(path, file_text(self._before(path)))
-            new = resource_names(path, file_text(self._after.read(path)))
+            old = kinds_and_names(path, file_text(self._before(path)))
+            new = kinds_and_names(path, file_text(self._after.read(path)))
             departures += ((path, resource) for resource in old - new)
             for resource in new - old:
                 arrivals[resource].add(path)

@@ -19,7 +19,7 @@ def split_manifests(path: str, text: str) -> Sequence[Manifest]:
     return [manifest for part in Stream(text, name=path).parts for manifest in _with_items(part)]
 
 
-def resource_names(path: str, text: str) -> set[tuple[str, str]]:
+def kinds_and_names(path: str, text: str) -> set[tuple[str, str]]:
     """Return the kind and the name of each resource in a file of any type."""
     if not path.endswith(MANIFEST_SUFFIXES):
         return set()

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from pkgupdate.document.encoding import file_text
 from pkgupdate.field_paths import format_path
 from pkgupdate.merge.warnings import MergeWarning
-from pkgupdate.package.model.manifests import index_of_tree, resource_names
+from pkgupdate.package.model.manifests import index_of_tree, kinds_and_names
 from pkgupdate.package.model.sources import is_below, parent_folders, path_in
 from pkgupdate.planning.trees import Workspace
 from pkgupdate.references.files import join_path, relative_path
@@ -83,8 +83,8 @@ def _may_remove_path(file: FileChange, charts: Sequence[str]) -> bool:
     # Only Helm deploys these, and wherever they are. Trying to parse them would take long.
     if any(is_below(file.path, path_in(chart, "templates")) for chart in charts):
         return False
-    before = resource_names(file.path, file_text(file.before))
-    after = resource_names(file.path, file_text(file.after))
+    before = kinds_and_names(file.path, file_text(file.before))
+    after = kinds_and_names(file.path, file_text(file.after))
     return not before <= after
 
 
