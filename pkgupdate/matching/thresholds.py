@@ -22,6 +22,7 @@ SIMILAR_LINES: Final = 0.5  # any other file counts as renamed, as in Git
 SIMILAR_NAMESAKE: Final = 0.5  # two resources with one name count as one moved resource
 SIMILAR_UNNAMED: Final = 0.8  # an unnamed resource counts as moved to a different file
 SIMILAR_IN_PLACE: Final = 0.5  # a resource or container is the renamed one whose place it took
+JOINED_LINES: Final = 0.8  # a file that gained this share of a deleted template may contain it
 MARGIN: Final = 0.1  # the lead that the best candidate needs over the next
 MIN_TYPO_LENGTH: Final = 6  # shorter words that differ by one letter are different words
 MIN_ABBREVIATION: Final = 2  # letters of a directory name that can abbreviate a longer one

@@ -1,0 +1,64 @@
+"""Report a template that counts as deleted, although the team moved it into a different file.
+
+The merge follows a template only to a file that is mostly that template. Upstream changes
+`service.yaml`, which the team no longer has:
+
+    the team                                              the finding
+    joined it with other templates in `all.yaml`          `all.yaml` did not get the change
+    appended it to `deployment.yaml`                      `deployment.yaml` did not get the change
+    copied its twin `service-metrics.yaml` to a new file  none: that lacks the lines that differ
+    only deleted it                                       none
+"""
+
+from collections.abc import Iterator
+
+from pkgupdate.matching.scores import Features
+from pkgupdate.matching.thresholds import JOINED_LINES, MAJORITY
+from pkgupdate.merge.decisions import Place
+from pkgupdate.package.checks.context import CheckContext, Finding
+from pkgupdate.package.checks.files import copies_of_templates
+from pkgupdate.package.match.template_files import may_be_copy, may_hold_yaml
+from pkgupdate.package.model.sources import PackageVersion, has_same_lines
+from pkgupdate.package.similarity import line_features
+
+
+def joined_templates(ctx: CheckContext) -> Iterator[Finding]:
+    """Name each local file that has gained the lines of a template which upstream changed."""
+    original, _, local = ctx.sources
+    deleted = {d.file for d in ctx.decisions if d.is_deleted_locally and not d.resource}
+    templates = sorted(filter(may_hold_yaml, deleted & original.paths))
+    gained = _gained_lines(original, local) if templates else {}
+    reported = {file for detector, file in ctx.reported if detector is copies_of_templates}
+    for template in templates:
+        lines = _lines(original, template)
+        for path, new_lines in gained.items():
+            has_its_lines = (lines & new_lines).total() >= JOINED_LINES * lines.total()
+            if path in reported or not has_its_lines:
+                continue
+            if not may_be_copy(original, template, local, path):
+                continue
+            own_lines = _lines_of_no_other_file(original, template)
+            if (own_lines & new_lines).total() > MAJORITY * own_lines.total():
+                message = f"this file contains {template}, but did not get upstream's change to it"
+                yield Finding(Place(path), message)
+
+
+def _gained_lines(original: PackageVersion, local: PackageVersion) -> dict[str, Features]:
+    gained = {}
+    for path in sorted(filter(may_hold_yaml, local.paths)):
+        if not has_same_lines(original, local, path):
+            gained[path] = _lines(local, path) - _lines(original, path)
+    return gained
+
+
+def _lines_of_no_other_file(version: PackageVersion, template: str) -> Features:
+    """A chart's templates have much in common, which does not show which one a file contains."""
+    own_lines = _lines(version, template)
+    for path in filter(may_hold_yaml, version.paths - {template}):
+        for line in _lines(version, path):
+            own_lines.pop(line, None)
+    return own_lines
+
+
+def _lines(version: PackageVersion, path: str) -> Features:
+    return line_features(version.text(path) or "")

@@ -1,0 +1,60 @@
+"""A template that the team moved into a different file is not taken for deleted."""
+
+import random
+
+import pytest
+
+from tests.package.support import merge, resource, texts
+
+NAMES = ("web", "db", "queue", "cache")
+
+
+def template(name, value="old"):
+    data = f"data:\n  {name}-a: a\n  {name}-b: b\n  {name}-last: {value}\n"
+    body = resource(f"{{{{ .Release.Name }}}}-{name}", data)
+    return f"{{{{- if .Values.{name} }}}}\n{body}{{{{- end }}}}\n"
+
+
+def chart(value="old"):
+    return {f"templates/{name}.yaml": template(name, value) for name in NAMES}
+
+
+def stale_copies(result):
+    return [(w.file, w.message) for w in result.warnings if w.check == "stale-copy"]
+
+
+def test_a_template_that_was_appended_to_another_is_named():
+    local = chart()
+    local["templates/web.yaml"] += "---\n" + local.pop("templates/db.yaml")
+    message = "this file contains templates/db.yaml, but did not get upstream's change to it"
+    assert stale_copies(merge(chart(), chart("new"), local)) == [("templates/web.yaml", message)]
+
+
+def test_it_is_named_although_the_update_changes_no_file():
+    upstream = chart() | {"templates/db.yaml": template("db", "new")}
+    local = {"templates/all.yaml": "---\n".join(chart().values())}
+    assert [file for file, _ in stale_copies(merge(chart(), upstream, local))] == list(local)
+
+
+@pytest.mark.parametrize("seed", range(20))
+def test_a_change_is_applied_or_named_unless_its_template_was_deleted(seed):
+    choose = random.Random(seed)
+    deleted, *joined = choose.sample(NAMES, choose.randint(3, 4))
+    local = {f"templates/{n}.yaml": template(n) for n in NAMES if n not in (deleted, *joined)}
+    path = f"templates/{choose.choice(['all', *joined])}.yaml"
+    local[path] = "---\n".join(map(template, joined))
+    result = merge(chart(), chart("new"), local)
+    merged = "".join(texts(local, result).values())
+    messages = " ".join(message for _, message in stale_copies(result))
+    for name in joined:
+        assert (f"{name}-last: new" in merged) != (f"templates/{name}.yaml" in messages)
+    assert f"templates/{deleted}.yaml" not in messages
+
+
+def test_a_copy_of_a_similar_template_does_not_contain_the_deleted_one():
+    common = "".join(f"  key{number}: value\n" for number in range(20))
+    twins = {f"templates/{name}.yaml": template(name) + common for name in ("web", "db")}
+    upstream = twins | {"templates/db.yaml": template("db", "new") + common}
+    local = {"templates/web.yaml": twins["templates/web.yaml"]}
+    local["templates/web.yaml"] += "---\n" + template("own") + common
+    assert stale_copies(merge(twins, upstream, local)) == []
