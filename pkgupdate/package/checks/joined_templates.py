@@ -11,7 +11,9 @@ The merge follows a template only to a file that is mostly that template. Upstre
 """
 
 from collections.abc import Iterator
+from itertools import product
 
+from pkgupdate.document.template import is_template
 from pkgupdate.matching.scores import Features
 from pkgupdate.matching.thresholds import JOINED_LINES, MAJORITY
 from pkgupdate.merge.decisions import Place
@@ -24,28 +26,36 @@ from pkgupdate.package.similarity import line_features
 
 def joined_templates(ctx: CheckContext) -> Iterator[Finding]:
     """Name each local file that has gained the lines of a template which upstream changed."""
-    original, _, local = ctx.sources
+    original, upstream, local = ctx.sources
     deleted = {d.file for d in ctx.decisions if d.is_deleted_locally and not d.resource}
-    templates = sorted(filter(may_hold_yaml, deleted & original.paths))
+    deleted_yaml = sorted(filter(may_hold_yaml, deleted))
+    templates = [path for path in deleted_yaml if is_template(_text(original, path))]
     gained = _gained_lines(original, local) if templates else {}
     reported = {file for detector, file in ctx.reported if detector is copies_of_templates}
-    for template in templates:
-        lines = _lines(original, template)
-        for path, new_lines in gained.items():
-            has_its_lines = (lines & new_lines).total() >= JOINED_LINES * lines.total()
-            if path in reported or not has_its_lines:
-                continue
-            if not may_be_copy(original, template, local, path):
-                continue
-            own_lines = _lines_of_no_other_file(original, template)
-            if (own_lines & new_lines).total() > MAJORITY * own_lines.total():
-                message = f"this file contains {template}, but did not get upstream's change to it"
-                yield Finding(Place(path), message)
+    for template, path in product(templates, sorted(gained.keys() - reported)):
+        is_joined = _contains(gained[path], original, template)
+        if not (is_joined and may_be_copy(original, template, local, path)):
+            continue
+        has_new_version = _text(upstream, template).strip() in _text(local, path)
+        if not has_new_version:
+            message = f"this file contains {template}, but did not get upstream's change to it"
+            yield Finding(Place(path), message)
+
+
+def _contains(gained: Features, original: PackageVersion, template: str) -> bool:
+    lines = _lines(original, template)
+    missing = lines - gained
+    if not missing:
+        return bool(lines)
+    if missing.total() > (1 - JOINED_LINES) * lines.total():
+        return False
+    own_lines = _lines_of_no_other_file(original, template)
+    return (own_lines & gained).total() > MAJORITY * own_lines.total()
 
 
 def _gained_lines(original: PackageVersion, local: PackageVersion) -> dict[str, Features]:
     gained = {}
-    for path in sorted(filter(may_hold_yaml, local.paths)):
+    for path in filter(may_hold_yaml, local.paths):
         if not has_same_lines(original, local, path):
             gained[path] = _lines(local, path) - _lines(original, path)
     return gained
@@ -61,4 +71,8 @@ def _lines_of_no_other_file(version: PackageVersion, template: str) -> Features:
 
 
 def _lines(version: PackageVersion, path: str) -> Features:
-    return line_features(version.text(path) or "")
+    return line_features(_text(version, path))
+
+
+def _text(version: PackageVersion, path: str) -> str:
+    return (version.text(path) or "").replace("\r\n", "\n")

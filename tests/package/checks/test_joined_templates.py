@@ -58,3 +58,26 @@ def test_a_copy_of_a_similar_template_does_not_contain_the_deleted_one():
     local = {"templates/web.yaml": twins["templates/web.yaml"]}
     local["templates/web.yaml"] += "---\n" + template("own") + common
     assert stale_copies(merge(twins, upstream, local)) == []
+
+
+def test_a_template_is_named_although_others_have_each_of_its_lines():
+    other = {"templates/other.yaml": template("db") + "---\n" + template("cache")}
+    local = chart() | other
+    local["templates/web.yaml"] += "---\n" + local.pop("templates/db.yaml")
+    result = merge(chart() | other, chart("new") | other, local)
+    assert [file for file, _ in stale_copies(result)] == ["templates/web.yaml"]
+
+
+def test_a_file_that_already_has_the_new_template_is_not_named():
+    local = chart()
+    del local["templates/db.yaml"]
+    local["templates/web.yaml"] += "---\n" + template("db", "new")
+    assert stale_copies(merge(chart(), chart("new"), local)) == []
+
+
+def test_values_that_a_deleted_example_has_too_are_no_template():
+    example = "web:\n  kind: DaemonSet\n"
+    values = "".join(f"key{number}: value\n" for number in range(20))
+    original = {"ci/a-values.yaml": example, "values.yaml": values}
+    upstream = original | {"ci/a-values.yaml": example + "  port: 80\n"}
+    assert stale_copies(merge(original, upstream, {"values.yaml": values + example})) == []
