@@ -19,7 +19,7 @@ from pkgupdate.package.model.sources import parent_folders, path_in
 from pkgupdate.package.tree import DiskTree
 from pkgupdate.secrets.printable import printable, sanitize_program_output
 from pkgupdate.upstream.gateway import Gateway, GitFailure
-from pkgupdate.util.file_names import MANIFEST_SUFFIXES
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES, YAML_SUFFIXES
 from pkgupdate.util.lines import plain_lines
 from pkgupdate.util.locks import locked_file
 from pkgupdate.util.permissions import is_denied
@@ -75,6 +75,7 @@ class TeamRepository(ABC):
         self._query = cache(self._run_query)
         self._blobs: dict[str, bytes] = {}
         self._read_error: PkgUpdateError | None = None
+        self._has_too_large_file = False
 
     @property
     @abstractmethod
@@ -104,18 +105,28 @@ class TeamRepository(ABC):
         """Whoever reads one manifest reads most of them, and each batch costs a process."""
         if self._read_error:  # a server that is gone would be asked again for each file
             raise self._read_error
-        paths = [path]
-        if self._may_deploy(path):
-            paths += filter(self._may_deploy, self._stored_paths)
+        paths = [path] if self._has_too_large_file else [path, *self._similar_files(path)]
         try:
             self.contents(self.head, {self.entries[wanted][1]: wanted for wanted in paths})
         except PkgUpdateError as error:
-            self._read_error = error
-            raise
+            if error.code != "too-large":
+                self._read_error = error
+                raise
+            if self._has_too_large_file:
+                raise
+            self._has_too_large_file = True  # it fails its batch, but must not hide the others
+            self._load_with_similar_files(path)
+
+    def _similar_files(self, path: str) -> Iterable[str]:
+        if self._may_deploy(path):
+            return filter(self._may_deploy, self._stored_paths)
+        if path.endswith(MANIFEST_SUFFIXES):
+            return (other for other in self._stored_paths if other.endswith(MANIFEST_SUFFIXES))
+        return ()
 
     def _may_deploy(self, path: str) -> bool:
-        """Any manifest may belong to Flux or Argo CD, and any symlink may lead to a package."""
-        is_named_so = path.endswith(MANIFEST_SUFFIXES) or is_kustomization(path) or is_kptfile(path)
+        """Any YAML file may belong to Flux or Argo CD, and any symlink may lead to a package."""
+        is_named_so = path.endswith(YAML_SUFFIXES) or is_kustomization(path) or is_kptfile(path)
         return is_named_so or self.entries[path][0] == LINK_MODE
 
     @property
