@@ -1,8 +1,8 @@
 """Find the files that may install a chart, but whose values `user_search.py` cannot read.
 
 a file of the team has                                          it is
-a HelmRelease or Application in plain YAML                      read, and so not listed here
-the same in JSON, in a template, or inside another resource     listed
+a HelmRelease or Application in plain YAML or JSON              read, and so not listed here
+the same in a template, or inside another resource              listed
 a HelmRelease with `chart: ${CHART}`                            listed
 `chart: ./app`, as in a helmfile                                listed
 the label `chart: app`, or `path: app` without a `repoURL`      only a mention
@@ -45,7 +45,7 @@ def files_of_unread_users(files: TeamFiles, chart: str) -> Iterator[str]:
 def _files_to_search(files: TeamFiles, chart: str) -> Iterator[str]:
     """Choose by words, since parsing a whole repository takes long."""
     helmfiles = [(path, files.text(path)) for path in files.paths if path.endswith(".gotmpl")]
-    for path, text in (*files.yaml_texts(with_json=True), *helmfiles):
+    for path, text in (*files.yaml_texts(with_any_json=True), *helmfiles):
         has_source = "sourceRef" in text or "repoURL" in text
         has_name = posixpath.basename(chart) in text
         has_variable = "${" in text or "{{" in text
@@ -83,7 +83,7 @@ def _is_read(value: StringValue, files: TeamFiles) -> bool:
 
 
 def _is_plain_yaml(file: str, files: TeamFiles) -> bool:
-    if file.endswith((".json", ".gotmpl")):
+    if file.endswith(".gotmpl"):
         return False
     for folder in ("", *ancestors(file)):
         is_in_templates = is_below(file, path_in(folder, "templates"))

@@ -82,7 +82,7 @@ def _files_to_search(files: TeamFiles, removals: Mapping[str, _Removal]) -> Iter
     # From outside, a path leads through the package's folder, unless it starts at a source.
     above_package = path_in(posixpath.dirname(package), "")
     endings = {path.removeprefix(above_package) for path in removals}
-    for path, text in files.yaml_texts(with_json=True):
+    for path, text in files.yaml_texts(with_any_json=True):
         if files.update.is_in_package(path):
             # The merge checks the package's own references, but not those of an Application.
             is_wanted = may_have_gitops_resources(text.encode(errors="replace"))

@@ -14,11 +14,11 @@ from pkgupdate.builds.targets import RepositoryUpdate
 from pkgupdate.document.encoding import file_text
 from pkgupdate.document.stream import Stream
 from pkgupdate.package.model.excerpts import SCHEMA_KEY, replace_block_schemas
-from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.file_types import is_json_without_resources, is_kustomization
 from pkgupdate.package.model.manifests import split_manifests
 from pkgupdate.references.files import join_path
 from pkgupdate.references.index import Manifest
-from pkgupdate.util.file_names import MANIFEST_SUFFIXES, YAML_SUFFIXES
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.util.package_site import split_own_file
 from pkgupdate.util.regex import regex
 
@@ -64,13 +64,17 @@ class TeamFiles:
         """Return a file's text; empty if it is missing."""
         return file_text(self.update.after(path))
 
-    def yaml_texts(self, *, with_json: bool = False) -> Iterator[tuple[str, str]]:
-        """Yield each YAML file with its text. A symlink is found under its target's name."""
-        suffixes = MANIFEST_SUFFIXES if with_json else YAML_SUFFIXES
+    def yaml_texts(self, *, with_any_json: bool = False) -> Iterator[tuple[str, str]]:
+        """Yield each YAML file, and each JSON file of resources, with its text.
+
+        A symlink is found under its target's name.
+        """
         for path in self.paths:
-            is_yaml = path.endswith(suffixes) or is_kustomization(path)
+            is_yaml = path.endswith(MANIFEST_SUFFIXES) or is_kustomization(path)
             file = self.update.after(path) if is_yaml and not split_own_file(path) else None
-            if file and not file.is_link:
+            if file is None or file.is_link:
+                continue
+            if with_any_json or not is_json_without_resources(path, file.content):
                 yield path, file_text(file)
 
     def documents_with(self, *words: str) -> Iterator[tuple[str, Any]]:

@@ -52,6 +52,11 @@ def is_kustomization(path: str) -> bool:
     return path.rpartition("/")[2] in KUSTOMIZATIONS
 
 
+def is_json_without_resources(path: str, content: bytes) -> bool:
+    """Most JSON is a dashboard or a tool's settings, which may be long and mention any word."""
+    return path.endswith(".json") and b'"apiVersion"' not in content
+
+
 def file_type(path: str) -> Route:
     """Classify a file by its name."""
     name = path.rpartition("/")[2]

@@ -13,7 +13,7 @@ from pkgupdate.builds.deployers.search import (
 )
 from pkgupdate.builds.usage import Reader, RepositoryFile, kustomizations_using_package
 from pkgupdate.errors import PackageError, PkgUpdateError
-from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.file_types import is_json_without_resources, is_kustomization
 from pkgupdate.package.model.ownership import Ownership
 from pkgupdate.planning.tracking.team_repository import LINK_MODE, TeamRepository, WorkTree
 from pkgupdate.secrets.printable import printable
@@ -123,8 +123,13 @@ class _Reader:
             candidates = self._repository.search(GITOPS_APIS)
         except PackageError as error:
             self._record(_UNKNOWN_FILES, error)
-        files = ((path, self.read(path)) for path in candidates if path.endswith(MANIFEST_SUFFIXES))
-        return sorted(p for p, file in files if file and may_have_gitops_resources(file.content))
+        return sorted(filter(self._may_have_deployer, candidates))
+
+    def _may_have_deployer(self, path: str) -> bool:
+        file = self.read(path) if path.endswith(MANIFEST_SUFFIXES) else None
+        if file is None or is_json_without_resources(path, file.content):
+            return False
+        return may_have_gitops_resources(file.content)
 
     def _record(self, name: str, error: Exception) -> None:
         """A fleet's server that fails is no finding: the next run tries again."""

@@ -14,7 +14,7 @@ from pkgupdate.package.tree import MemoryTree
 from pkgupdate.planning.findings.repository_files import repository_files
 from pkgupdate.planning.tracking.team_repository import Change, PastCommit, TeamRepository
 from pkgupdate.planning.update_options import RunOptions
-from pkgupdate.util.file_names import YAML_SUFFIXES
+from pkgupdate.util.file_names import MANIFEST_SUFFIXES
 from pkgupdate.util.package_site import PackageSite, site_of_kptfile
 from pkgupdate.util.regex import regex
 
@@ -61,7 +61,7 @@ class BranchHistory:
         added = {path: own.blob for path, own in commit.changes.items() if own.status == "A"}
         if any(map(is_kustomization, added)):
             return True
-        manifests = {blob: path for path, blob in added.items() if path.endswith(YAML_SUFFIXES)}
+        manifests = {blob: path for path, blob in added.items() if path.endswith(MANIFEST_SUFFIXES)}
         return any(map(may_have_gitops_resources, self.repository.contents(commit.id, manifests)))
 
     def _read_page(self) -> None:

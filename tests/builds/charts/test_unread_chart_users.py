@@ -13,8 +13,6 @@ RELEASE = helm_release("values: {a: 1}").replace("name: web", "name: other")
 APPLICATION = helm_application("{}")
 HELMFILE = "releases:\n- name: x\n  chart: %s\n"
 UNREAD = {
-    "a release in JSON": {"o.json": json.dumps(yaml.safe_load(RELEASE))},
-    "an Application in JSON": {"o.json": json.dumps(yaml.safe_load(APPLICATION))},
     "a variable": {"o.yaml": helm_release("", chart="'${CHART}'")},
     "a variable in a path": {"o.yaml": helm_release("", chart="'./vendor/${NAME}'")},
     "a template": {"o.yaml": "{{- if .Values.on }}\n" + RELEASE + "{{- end }}\n"},
@@ -63,6 +61,16 @@ def test_an_unread_user_is_named_by_its_file(local):
 @pytest.mark.parametrize("local", NO_OTHER_USER.values(), ids=NO_OTHER_USER)
 def test_other_files_leave_the_users_complete(local):
     assert users_beside_a_release(local).are_complete
+
+
+@pytest.mark.parametrize("indent", [None, 2, "\t"])
+@pytest.mark.parametrize("user", [RELEASE, helm_application("{valuesObject: {a: {b: 1}}}")])
+def test_a_user_in_json_gives_the_same_values_as_in_yaml(user, indent):
+    in_json = users_beside_a_release({"o.json": json.dumps(yaml.safe_load(user), indent=indent)})
+    in_yaml = users_beside_a_release({"o.yaml": user})
+    assert in_json.are_complete
+    assert len(in_json.known) == 2
+    assert [u.release for u in in_json.known] == [u.release for u in in_yaml.known]
 
 
 def test_an_example_of_upstream_is_no_user():

@@ -127,6 +127,23 @@ def test_the_checks_go_on_without_an_unreadable_file(error, is_named):
     assert ["`flux.yaml`" in note for note in files.notes()] == ([True] if is_named else [])
 
 
+@pytest.mark.parametrize("large", ["a.yaml", "z.yaml", "a.json"])
+def test_a_file_that_is_too_large_hides_no_other(large):
+    class WithLimit(MemoryRepository):
+        def read_blobs(self, commit, paths):
+            if large in paths.values():
+                raise PackageError("too-large", "it is too large")
+            return super().read_blobs(commit, paths)
+
+    files = repository_files(WithLimit({large: "[]", "flux.yaml": FLUX, "m.yaml": FLUX + "#"}))
+    assert files.deployer_files() == ["flux.yaml", "m.yaml"]
+
+
+def test_json_that_only_quotes_a_deployer_is_none():
+    snippet = '// an editor\'s snippets\n{"body": ["apiVersion: argoproj.io/v1alpha1"]}'
+    assert repository_files(MemoryRepository({"snippets.json": snippet})).deployer_files() == []
+
+
 @pytest.mark.parametrize(
     ("error", "goes_on"),
     [
