@@ -58,9 +58,8 @@ class RepositoryFiles(NamedTuple):
         kustomizations = {*self.kustomizations, *filter(is_kustomization, more_paths)}
         folders = kustomizations_using_package(owner.site.folder, kustomizations, (before, after))
         users, paths = Users(folders, before, after), [*self.paths, *more_paths]
-        if not any(
-            path.endswith(MANIFEST_SUFFIXES) and not owner.owns_path(path) for path in paths
-        ):
+        manifests = (path for path in paths if path.endswith(MANIFEST_SUFFIXES))
+        if all(map(owner.owns_path, manifests)):
             return users  # this spares a search
         deployers = self.deployer_files()
         return with_gitops_files(users, owner, paths, deployers, self.remotes, may_build=may_build)

@@ -80,7 +80,7 @@ def _may_remove_path(file: FileChange, charts: Sequence[str]) -> bool:
     """A resource that leaves a file may leave its folder too."""
     if file.before is None or file.after is None:
         return file.after is None
-    # Only Helm deploys these, and wherever they are. Trying to parse them would take long.
+    # Helm deploys a resource from any of its templates, and parsing them would take long.
     if any(is_below(file.path, path_in(chart, "templates")) for chart in charts):
         return False
     before = kinds_and_names(file.path, file_text(file.before))
