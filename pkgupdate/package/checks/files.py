@@ -42,13 +42,18 @@ def stale_copies(ctx: CheckContext) -> Iterator[Finding]:
             yield Finding(Place(path), note)
 
 
+def locally_deleted_files(ctx: CheckContext) -> set[str]:
+    """Return the files that upstream changed, and that the merge takes for deleted as a whole."""
+    return {d.file for d in ctx.decisions if d.is_deleted_locally and not d.resource}
+
+
 def copies_of_templates(ctx: CheckContext) -> Iterator[Finding]:
     """Report a manifest with a changed resource of a template that counts as deleted locally.
 
     A team saves `web.yaml.template` as `ours.yaml`, and `all.yaml.template` matches just as well.
     """
     original, upstream, local = ctx.sources
-    deleted = {d.file for d in ctx.decisions if d.is_deleted_locally and not d.resource}
+    deleted = locally_deleted_files(ctx)
     changed_in: dict[tuple[str, str], str] = {}
     for template in sorted(filter(may_hold_yaml, deleted)):
         kept = {new.bare_text for new in file_documents(upstream, template)}

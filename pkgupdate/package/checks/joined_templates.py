@@ -18,7 +18,7 @@ from pkgupdate.matching.scores import Features
 from pkgupdate.matching.thresholds import JOINED_LINES, MAJORITY
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding
-from pkgupdate.package.checks.files import copies_of_templates
+from pkgupdate.package.checks.files import copies_of_templates, locally_deleted_files
 from pkgupdate.package.match.template_files import may_be_copy, may_hold_yaml
 from pkgupdate.package.model.sources import PackageVersion, has_same_lines
 from pkgupdate.package.similarity import line_features
@@ -27,8 +27,7 @@ from pkgupdate.package.similarity import line_features
 def joined_templates(ctx: CheckContext) -> Iterator[Finding]:
     """Name each local file that has gained the lines of a template which upstream changed."""
     original, upstream, local = ctx.sources
-    deleted = {d.file for d in ctx.decisions if d.is_deleted_locally and not d.resource}
-    deleted_yaml = sorted(filter(may_hold_yaml, deleted))
+    deleted_yaml = sorted(filter(may_hold_yaml, locally_deleted_files(ctx)))
     templates = [path for path in deleted_yaml if is_template(_text(original, path))]
     gained = _gained_lines(original, local) if templates else {}
     reported = {file for detector, file in ctx.reported if detector is copies_of_templates}
