@@ -35,8 +35,8 @@ def joined_templates(ctx: CheckContext) -> Iterator[Finding]:
         is_joined = _contains(gained[path], original, template)
         if not (is_joined and may_be_copy(original, template, local, path)):
             continue
-        has_new_version = _text(upstream, template).strip() in _text(local, path)
-        if not has_new_version:
+        old, new = _text(original, template).strip(), _text(upstream, template).strip()
+        if not _has_new_version(_text(local, path), old, new):
             message = f"this file contains {template}, but did not get upstream's change to it"
             yield Finding(Place(path), message)
 
@@ -50,6 +50,12 @@ def _contains(gained: Features, original: PackageVersion, template: str) -> bool
         return False
     own_lines = _lines_of_no_other_file(original, template)
     return (own_lines & gained).total() > MAJORITY * own_lines.total()
+
+
+def _has_new_version(joined: str, old: str, new: str) -> bool:
+    """If upstream only cut lines from the start or the end, the old version contains the new."""
+    has_cut_lines = new in old and old in joined
+    return new in joined and not has_cut_lines
 
 
 def _gained_lines(original: PackageVersion, local: PackageVersion) -> dict[str, Features]:

@@ -81,3 +81,17 @@ def test_values_that_a_deleted_example_has_too_are_no_template():
     original = {"ci/a-values.yaml": example, "values.yaml": values}
     upstream = original | {"ci/a-values.yaml": example + "  port: 80\n"}
     assert stale_copies(merge(original, upstream, {"values.yaml": values + example})) == []
+
+
+SHORT, LONG = template("db"), template("db") + resource("extra", "data:\n  a: b\n")
+
+
+@pytest.mark.parametrize("newline", ["\n", "\r\n"])
+@pytest.mark.parametrize(("old", "new"), [(LONG, SHORT), (SHORT, LONG)], ids=["cut", "extended"])
+@pytest.mark.parametrize("has_new", [False, True])
+def test_a_change_at_the_end_of_a_template_is_named_unless_it_is_there(old, new, has_new, newline):
+    own = "".join(template(f"own{number}") for number in range(4))
+    joined = f"{template('web')}---\n{own}---\n{new if has_new else old}".replace("\n", newline)
+    original = {"templates/web.yaml": template("web"), "templates/db.yaml": old}
+    result = merge(original, original | {"templates/db.yaml": new}, {"templates/web.yaml": joined})
+    assert (stale_copies(result) == []) == has_new
