@@ -293,8 +293,15 @@ def port_and_label_references(manifest: Manifest) -> Iterator[Reference]:
 
 def secret_references(manifest: Manifest, *, with_optional: bool = False) -> Iterator[Reference]:
     """Yield a resource's references to Secrets; by default only those that it requires."""
+    return references_to_kinds(manifest, ["Secret"], with_optional=with_optional)
+
+
+def references_to_kinds(
+    manifest: Manifest, kinds: Sequence[str], *, with_optional: bool = False
+) -> Iterator[Reference]:
+    """Yield a resource's references through the fields that are meant for one of the kinds."""
     rows = () if manifest.holds_arbitrary_data else profiles.rows("references", "reference")
-    for row in (row for row in rows if row.get("to") == "Secret"):
+    for row in (row for row in rows if row.get("to") in kinds):
         yield from find_references(manifest, row, with_optional=with_optional)
 
 

@@ -73,7 +73,7 @@ def _field_name(path: Path) -> str:
     match fields:
         case [str(field), Keyed(pairs=((_, name), *_)), *_]:
             return f"{field} {name}"
-        case ["data" | "labels" | "annotations" as field, str(key), *_]:
+        case ["data" | "stringData" | "labels" | "annotations" as field, str(key), *_]:
             return f"{field} {key}"
         case [str(field), *_]:
             return field

@@ -187,11 +187,12 @@ def has_delete_edit_conflict(ctx: CheckContext) -> bool:
     return any(d.merge_rule in (Rule.DELETE_EDIT, Rule.EDIT_DELETE) for d in ctx.decisions)
 
 
-def changes_deleted_secret(ctx: CheckContext) -> bool:
-    """Upstream changed a file with a Secret, and a resource or file stays deleted locally."""
+def changes_deleted_config(ctx: CheckContext) -> bool:
+    """Upstream changed a file with a ConfigMap or Secret, and it or a part of it stays deleted."""
     absent = (d for d in ctx.decisions if d.is_whole and d.local is MISSING)
     deleted = (d for d in absent if d.original is not MISSING)
-    return any("Secret" in f"{d.resource}{ctx.sources.upstream.text(d.file)}" for d in deleted)
+    texts = (f"{d.resource}{ctx.sources.upstream.text(d.file)}" for d in deleted)
+    return any("Secret" in text or "ConfigMap" in text for text in texts)
 
 
 def restructures_user_of_secrets(ctx: CheckContext) -> bool:

@@ -15,16 +15,15 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Set
 from typing import Final
 
-from pkgupdate import profiles
-from pkgupdate.package.checks.absent_secrets import (
+from pkgupdate.package.checks.absent_configs import new_keys_of_absent_configs
+from pkgupdate.package.checks.config_sources import (
     added_secret_keys,
-    new_keys_of_absent_secrets,
+    generated_keys,
     secret_definitions,
     secrets_named,
 )
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.checks.dangling_names import data_keys
-from pkgupdate.references.fields import find_fields
 from pkgupdate.references.index import Manifest, secret_references
 from pkgupdate.secrets.encryption import is_encrypted
 from pkgupdate.util.listing import abbreviate_names
@@ -107,29 +106,9 @@ def _unknown_outside_keys(ctx: CheckContext, name: str, keys: Set[str]) -> Set[s
         return set()
     # A pod that runs with a key shows that it exists.
     unknown = keys - _required_keys(workloads)[name]
-    if any(detector is new_keys_of_absent_secrets for detector, _ in ctx.reported):
+    if any(detector is new_keys_of_absent_configs for detector, _ in ctx.reported):
         unknown -= added_secret_keys(ctx).get(name, set())
-    return {key for key in unknown if not _is_generated(ctx, name, key)}
-
-
-def _is_generated(ctx: CheckContext, name: str, key: str) -> bool:
-    """Return whether a SealedSecret, an ExternalSecret or another source of a Secret has a key."""
-    rows = [row for row in profiles.rows("references", "generated") if row["is"] == _SECRET]
-    for source in ctx.result.restrict_to_files_with_words({name}).manifests:
-        for row in rows:
-            names = (value for _, value in source.values_matching_rule(row))
-            if name in names and _source_has_key(source, row, key):
-                return True
-    return False
-
-
-def _source_has_key(source: Manifest, row: profiles.Row, key: str) -> bool:
-    texts = list(row.get("always_has", ()))
-    for field in row.get("keys_at", ()):
-        for _, value in find_fields(source.data, field):
-            texts += value if isinstance(value, dict) else [value]
-    # kustomize's entries are `KEY=value`, `KEY=path` or a path.
-    return any(str(text).partition("=")[0].rpartition("/")[2] == key for text in texts)
+    return unknown - generated_keys(ctx.result, _SECRET, name)
 
 
 def _may_read_secrets(manifest: Manifest) -> bool:

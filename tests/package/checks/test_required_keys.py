@@ -107,6 +107,12 @@ def test_secret_from_outside_the_package(old, new, expected):
             "kustomization.yaml", GENERATOR.format("literals: [salt=a]"), [], id="literal"
         ),
         pytest.param("kustomization.yaml", GENERATOR.format("files: [keys/salt]"), [], id="file"),
+        pytest.param(
+            "kustomization.yaml",
+            GENERATOR.format("literals: [password=a]\n- name: cache\n  literals: [salt=a]"),
+            NOT_FOUND,
+            id="another-generator",
+        ),
     ],
 )
 def test_where_a_key_is_found(file, text, expected):

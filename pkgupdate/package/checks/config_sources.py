@@ -1,31 +1,17 @@
-"""Report the keys that upstream adds to a Secret that this copy uses, but does not have.
+"""Find what defines a Secret or ConfigMap in a package, and which keys it has."""
 
-Teams keep a Secret out of Git, or create it in the cluster. The merge leaves it deleted, and the
-lock moves on, so no later update would bring the new key to whoever has the Secret.
-"""
-
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from typing import Final
 
-from pkgupdate.package.checks.context import CheckContext, Finding, place_of
+from pkgupdate import profiles
+from pkgupdate.field_paths import Path
+from pkgupdate.package.checks.context import CheckContext
 from pkgupdate.package.checks.dangling_names import data_keys
-from pkgupdate.references.index import Manifest, ReferenceIndex, secret_references
+from pkgupdate.references.fields import enclosing_named_item, find_fields
+from pkgupdate.references.index import Manifest, ReferenceIndex
 from pkgupdate.secrets.encryption import mentions_ciphertext
-from pkgupdate.util.listing import abbreviate_names
 
 _SECRET: Final = "Secret"
-_HINT: Final = "Add it to the Secret wherever you keep that, unless you do not use this setting."
-
-
-def new_keys_of_absent_secrets(ctx: CheckContext) -> Iterator[Finding]:
-    """Report at the first resource of the result that references each such Secret."""
-    added = added_secret_keys(ctx)
-    absent = [name for name in added if not secret_definitions(ctx, name)]
-    for name in sorted(absent):
-        if user := next(_users_of(name, ctx.result.manifests), None):
-            listed = abbreviate_names([f"`{key}`" for key in sorted(added[name])], most=8)
-            message = f"upstream adds {listed} to the Secret `{name}`, which this copy lacks"
-            yield Finding(place_of(user), message, hint=_HINT)
 
 
 def added_secret_keys(ctx: CheckContext) -> dict[str, set[str]]:
@@ -51,6 +37,29 @@ def secrets_named(index: ReferenceIndex, name: str) -> list[Manifest]:
     return index.restrict_to_files_with_words({name}).find_by_name(_SECRET, name)
 
 
+def generated_keys(index: ReferenceIndex, kind: str, name: str) -> set[str]:
+    """Return the keys that a generator, a SealedSecret or a similar source gives to a resource."""
+    rows = [row for row in profiles.rows("references", "generated") if row["is"] == kind]
+    keys: set[str] = set()
+    for source in index.restrict_to_files_with_words({name}).manifests:
+        for row in rows:
+            for path, generated_name in source.values_matching_rule(row):
+                if generated_name == name:
+                    keys.update(_keys_of_source(source, row, enclosing_named_item(path)))
+    return keys
+
+
+def _keys_of_source(source: Manifest, row: profiles.Row, generator: Path) -> Iterator[str]:
+    """generator: its path, if the source has several, as a kustomization does."""
+    yield from row.get("always_has", ())
+    for field in row.get("keys_at", ()):
+        for path, value in find_fields(source.data, field):
+            if path[: len(generator)] == generator:
+                entries = value if isinstance(value, dict) else [value]
+                # kustomize's entries are `KEY=value`, `KEY=path` or a path.
+                yield from (str(entry).partition("=")[0].rpartition("/")[2] for entry in entries)
+
+
 def _documents(index: ReferenceIndex, path: str) -> list[Manifest]:
     return [manifest for manifest in index.documents(path) if not manifest.part.is_empty]
 
@@ -60,9 +69,3 @@ def _keys_by_name(index: ReferenceIndex) -> dict[str, set[str]]:
     for secret in (manifest for manifest in index.manifests if manifest.kind == _SECRET):
         keys.setdefault(secret.name, set()).update(data_keys([secret]))
     return keys
-
-
-def _users_of(name: str, manifests: Iterable[Manifest]) -> Iterator[Manifest]:
-    for manifest in manifests:
-        if name in manifest.text and any(ref.name == name for ref in secret_references(manifest)):
-            yield manifest
