@@ -123,7 +123,7 @@ def test_the_values_of_a_secret_are_not_named():
 
     local = [secret("web-a", x="1", y="2"), secret("web-b", x="3", y="4")]
     messages = warned([secret("web")], [secret("web", a="changed", e="added")], local)
-    assert messages["Secret/web-a"].endswith("changes to it (`stringData`)")
+    assert messages["Secret/web-a"].endswith("changes to it (`stringData a`, `stringData e`)")
 
 
 MOUNT = {"name": "mount", "image": "docker.io/net/node:1", "command": ["node", "-init"]}
