@@ -126,12 +126,6 @@ def _address(key: str | int, child: Any) -> Segment:
     return Keyed((("name", name),)) if isinstance(name, str) else key
 
 
-def enclosing_named_item(path: Path) -> Path:
-    """Return the path of the innermost named list item around a field; empty if there is none."""
-    positions = [position for position, segment in enumerate(path) if isinstance(segment, Keyed)]
-    return path[: positions[-1] + 1] if positions else ()
-
-
 def default_value(key: object, parent: Mapping[Any, Any]) -> Any:
     """Return what the API server fills in for a field of a built-in kind; None if unknown."""
     if key != "imagePullPolicy":

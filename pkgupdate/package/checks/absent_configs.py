@@ -1,117 +1,164 @@
-"""Report the keys that upstream adds to a ConfigMap or Secret that this copy needs, but deleted.
+"""Report the keys that upstream adds to a ConfigMap or Secret, if the team uses another instead.
 
-Teams keep a Secret out of Git, generate a ConfigMap, or replace either with one of their own. The
-merge leaves it deleted, and the lock moves on, so no later update would bring the new key.
+Teams keep a Secret out of Git, generate a ConfigMap, or point a workload at one of their own. The
+lock moves on, so no later update would bring the new key there.
 
-    the team deleted the ConfigMap `web`, and its Deployment          the warning
-    still reads `web`, which a generator or the cluster provides      dangling-reference
-    reads the Secret `shop` in that container or volume instead       moved-value
-    reads nothing in its place, or was deleted too                    none
+    upstream adds a key to the ConfigMap `web`, and the team      the warning
+    deleted it, and has a generator of that name                  dangling-reference
+    deleted it, but a workload would read the key                 dangling-reference
+    made its workload read the Secret `shop` instead              moved-value
+    deleted it, and uses neither it nor a replacement             none
 """
 
-from collections.abc import Iterator, Set
-from typing import Final, NamedTuple
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Set
+from itertools import chain
+from typing import Final
 
-from pkgupdate.field_paths import Path
-from pkgupdate.package.checks.config_sources import generated_keys, secret_definitions
+from pkgupdate.package.checks.config_sources import (
+    KINDS,
+    Config,
+    generating_sources,
+    secret_definitions,
+)
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
-from pkgupdate.package.checks.dangling_names import data_keys
-from pkgupdate.references.fields import enclosing_named_item
+from pkgupdate.package.checks.dangling_names import data_keys, new_dangling_references
 from pkgupdate.references.index import Manifest, Reference, ReferenceIndex, references_to_kinds
 from pkgupdate.util.listing import abbreviate_names
 
-_SECRET: Final = "Secret"
-_KINDS: Final = ("ConfigMap", _SECRET)
-_HINT: Final = "Add it to the {} wherever you keep that, unless you do not use this setting."
-
-
-class _Config(NamedTuple):
-    """A ConfigMap or Secret. It has no namespace, since a copy often changes that."""
-
-    kind: str
-    name: str
-
-    def __str__(self) -> str:
-        return f"the {self.kind} `{self.name}`"
-
-    def definitions(self, index: ReferenceIndex) -> list[Manifest]:
-        return index.find_by_name(self.kind, self.name)
-
-    def keys_in(self, index: ReferenceIndex) -> set[str]:
-        return data_keys(self.definitions(index)) | generated_keys(index, self.kind, self.name)
-
-    def uses(self, index: ReferenceIndex) -> Iterator[tuple[Manifest, Reference]]:
-        for user in (manifest for manifest in index.manifests if self.name in manifest.text):
-            for reference in references_to_kinds(user, [self.kind]):
-                if reference.name == self.name:
-                    yield user, reference
+_HINT: Final = "Make the same addition in {}, unless you do not need it."
+_POD_INPUTS: Final = frozenset({"envFrom", "volumes"})
+"""Unlike `imagePullSecrets`, these give a container its settings."""
 
 
 def new_keys_of_absent_configs(ctx: CheckContext) -> Iterator[Finding]:
-    """Report at the first resource of the result that still references the deleted one."""
-    for config, keys in _keys_left_out(ctx):
-        use = next(config.uses(ctx.result), None)
-        if use and (missing := keys - config.keys_in(ctx.result)):
-            user, _ = use
-            message = f"upstream adds {_listed(missing)} to {config}, which this copy lacks"
-            yield Finding(place_of(user), message, hint=_HINT.format(config.kind))
+    """Report at each of the team's generators, or else at the first resource that reads a key."""
+    added = {c: keys for c, keys in _added_keys(ctx).items() if _is_absent(ctx, c)}
+    generators = generating_sources(ctx.result, added.keys())
+    upstreams = generating_sources(ctx.original, generators.keys())
+    for config, sources in generators.items():
+        upstreams_files = {source.manifest.file for source in upstreams.get(config, ())}
+        for source, keys in sources:
+            missing = added[config] - keys
+            if missing and source.file not in upstreams_files:
+                message = f"{_addition(missing, config)}, which you generate here instead"
+                yield Finding(place_of(source), message, hint=_HINT.format(f"your {config.kind}"))
+    unprovided = {config: keys for config, keys in added.items() if config not in generators}
+    yield from _keys_read_from_outside(ctx, unprovided)
+
+
+def _keys_read_from_outside(
+    ctx: CheckContext, added: Mapping[Config, Set[str]]
+) -> Iterator[Finding]:
+    reported = set()
+    for user in _possible_users(ctx.result, added.keys()):
+        if (new_dangling_references, user.file) in ctx.reported:
+            continue
+        for reference in _reads(user):
+            config = Config(reference.kind, reference.name)
+            keys = added.get(config, set())
+            read_keys = keys & {reference.key} if reference.key else keys
+            if read_keys and config not in reported:
+                reported.add(config)
+                message = f"{_addition(keys, config)}, which you deleted but still use"
+                where = f"the {config.kind}, wherever you keep it"
+                yield Finding(place_of(user), message, hint=_HINT.format(where))
 
 
 def new_keys_of_replaced_configs(ctx: CheckContext) -> Iterator[Finding]:
-    """Report at the replacement, or at its user if it is kept outside the package."""
-    for config, keys in _keys_left_out(ctx):
-        replacements = _replacements(ctx, config)
-        # The team may have added the keys already, or the merge may have followed a rename.
-        missing = keys.difference(*(new.keys_in(ctx.result) for new in replacements))
-        if replacements and missing:
-            new, user = next(iter(replacements.items()))
-            message = f"upstream adds {_listed(missing)} to {config}, which {new} replaces"
-            place = place_of(next(iter(new.definitions(ctx.result)), user))
-            yield Finding(place, message, hint=_HINT.format(new.kind))
+    """Report at the replacement, or at its user if there are several, or it has no manifest."""
+    added = _added_keys(ctx)
+    replacements = list(_replacements(ctx, added.keys()))
+    own_configs = set(chain.from_iterable(news for _, news, _ in replacements))
+    generators = generating_sources(ctx.result, own_configs)
+    reported = set()
+    for old, news, user in replacements:
+        definitions = [manifest for new in news for manifest in ctx.result.find_by_name(*new)]
+        sources = [source for new in news for source in generators.get(new, ())]
+        missing = added[old].difference(data_keys(definitions), *(s.keys for s in sources))
+        if missing and (old, news) not in reported:
+            reported.add((old, news))
+            names = " or ".join(map(str, news))
+            message = f"{_addition(missing, old)}, which you may have replaced with {names}"
+            place = place_of(definitions[0] if len(news) == len(definitions) == 1 else user)
+            yield Finding(place, message, hint=_HINT.format(names))
 
 
-def _keys_left_out(ctx: CheckContext) -> Iterator[tuple[_Config, set[str]]]:
-    """Yield upstream's new keys of each ConfigMap or Secret that the result does not have."""
+def _added_keys(ctx: CheckContext) -> dict[Config, set[str]]:
     changed = ctx.upstream.for_files(ctx.files_changed_upstream).manifests
-    for config in sorted({_Config(m.kind, m.name) for m in changed if m.kind in _KINDS}):
-        before = config.definitions(ctx.original)
-        if not before or config.definitions(ctx.result):
-            continue
-        keys = data_keys(config.definitions(ctx.upstream)) - data_keys(before)
-        if keys and not (config.kind == _SECRET and secret_definitions(ctx, config.name)):
-            yield config, keys
+    added = {}
+    for config in sorted({Config(m.kind, m.name) for m in changed if m.kind in KINDS}):
+        before, after = (side.find_by_name(*config) for side in (ctx.original, ctx.upstream))
+        is_changed = [old.text for old in before] != [new.text for new in after]
+        if before and is_changed and (keys := data_keys(after) - data_keys(before)):
+            added[config] = keys
+    return added
 
 
-def _replacements(ctx: CheckContext, old: _Config) -> dict[_Config, Manifest]:
-    """Return the team's own configs that are read where `old` was, each with its first user."""
-    replacements: dict[_Config, Manifest] = {}
-    for old_user, old_reference in old.uses(ctx.original):
-        reader = enclosing_named_item(old_reference.path)  # a container, a volume or a variable
-        if not reader:
-            continue
-        known = _configs_read_at(old_user, reader)
-        for user in _local_versions(ctx, old_user):
-            configs = _configs_read_at(user, reader)
-            if old in configs:  # what it reads besides is an addition
-                continue
-            for config in configs:
-                if config not in known:
-                    replacements.setdefault(config, user)
-    return replacements
+def _is_absent(ctx: CheckContext, config: Config) -> bool:
+    if config.kind == "Secret":
+        return not secret_definitions(ctx, config.name)
+    return not ctx.result.find_by_name(*config)
 
 
-def _configs_read_at(user: Manifest, reader: Path) -> list[_Config]:
-    references = references_to_kinds(user, _KINDS)
-    return [_Config(r.kind, r.name) for r in references if enclosing_named_item(r.path) == reader]
+def _replacements(
+    ctx: CheckContext, olds: Set[Config]
+) -> Iterator[tuple[Config, tuple[Config, ...], Manifest]]:
+    """Yield each config that a workload no longer reads, what it now reads, and the workload."""
+    old_users = _possible_users(ctx.original.for_files(ctx.customized_files), olds)
+    if not old_users:
+        return
+    workloads = defaultdict(list)
+    for local in ctx.local.for_files(ctx.customized_files).manifests:
+        if "containers" in local.text:
+            workloads[local.name].append(local)
+    followed = _followed_renames(ctx)
+    for old_user in old_users:
+        before = _pod_inputs(old_user)
+        for user in workloads.get(old_user.name) or _own_neighbours(ctx, old_user):
+            after = _pod_inputs(user)
+            news = tuple(sorted(after - before))
+            for old in sorted((before & olds) - after):
+                if news and followed.get(old) not in news:
+                    yield old, news, user
 
 
-def _local_versions(ctx: CheckContext, old: Manifest) -> list[Manifest]:
-    """Return the resources of that name, or else the team's own of that kind in the same file."""
-    if namesakes := ctx.local.find_by_name(old.kind, old.name):
-        return namesakes
+def _own_neighbours(ctx: CheckContext, old: Manifest) -> list[Manifest]:
+    """Return what a deleted resource may have been renamed to, within its file."""
+    if ctx.local.find_by_name(old.kind, old.name):
+        return []
     neighbours = (local for local in ctx.local.documents(old.file) if local.kind == old.kind)
     return [local for local in neighbours if not ctx.original.find_by_name(local.kind, local.name)]
 
 
-def _listed(keys: Set[str]) -> str:
-    return abbreviate_names([f"`{key}`" for key in sorted(keys)], most=8)
+def _followed_renames(ctx: CheckContext) -> dict[Config, Config]:
+    """The merge has applied the new keys to these, or has said why it did not."""
+    renames = {}
+    for original, _, local in (merged.unit for merged in ctx.merged):
+        if original and original.identity and local and local.identity:
+            old, new = original.identity, local.identity
+            renames[Config(old.kind, old.name)] = Config(new.kind, new.name)
+    return renames
+
+
+def _possible_users(index: ReferenceIndex, configs: Set[Config]) -> list[Manifest]:
+    mentioning = index.restrict_to_files_with_words({config.name for config in configs})
+    return [manifest for manifest in mentioning.manifests if not manifest.holds_arbitrary_data]
+
+
+def _reads(user: Manifest) -> list[Reference]:
+    """Return the references to single keys, and those that take all keys."""
+    references = list(references_to_kinds(user, KINDS))
+    with_keys = {reference.path for reference in references if reference.key}
+    return [r for r in references if r.key or r.path not in with_keys]
+
+
+def _pod_inputs(workload: Manifest) -> set[Config]:
+    """Return the configs of which a workload's containers get all keys."""
+    whole = (reference for reference in _reads(workload) if not reference.key)
+    return {Config(r.kind, r.name) for r in whole if not _POD_INPUTS.isdisjoint(r.path)}
+
+
+def _addition(keys: Set[str], config: Config) -> str:
+    listed = abbreviate_names([f"`{key}`" for key in sorted(keys)], most=8)
+    return f"upstream adds {listed} to {config}"

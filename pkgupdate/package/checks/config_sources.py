@@ -1,17 +1,38 @@
 """Find what defines a Secret or ConfigMap in a package, and which keys it has."""
 
-from collections.abc import Iterator
-from typing import Final
+from collections import defaultdict
+from collections.abc import Iterator, Set
+from typing import Final, NamedTuple
 
 from pkgupdate import profiles
-from pkgupdate.field_paths import Path
 from pkgupdate.package.checks.context import CheckContext
 from pkgupdate.package.checks.dangling_names import data_keys
-from pkgupdate.references.fields import enclosing_named_item, find_fields
+from pkgupdate.package.model.generators import generated_data
+from pkgupdate.package.model.kustomization import kustomizations_in
+from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.index import Manifest, ReferenceIndex
 from pkgupdate.secrets.encryption import mentions_ciphertext
 
 _SECRET: Final = "Secret"
+_GENERATORS: Final = {"ConfigMap": "configMapGenerator", _SECRET: "secretGenerator"}
+KINDS: Final = tuple(_GENERATORS)
+
+
+class Config(NamedTuple):
+    """A ConfigMap or Secret. It has no namespace, since a copy often changes that."""
+
+    kind: str
+    name: str
+
+    def __str__(self) -> str:
+        return f"the {self.kind} `{self.name}`"
+
+
+class KeySource(NamedTuple):
+    """A kustomization, a SealedSecret or the like, and the keys that it gives to one config."""
+
+    manifest: Manifest
+    keys: Set[str]
 
 
 def added_secret_keys(ctx: CheckContext) -> dict[str, set[str]]:
@@ -37,27 +58,39 @@ def secrets_named(index: ReferenceIndex, name: str) -> list[Manifest]:
     return index.restrict_to_files_with_words({name}).find_by_name(_SECRET, name)
 
 
-def generated_keys(index: ReferenceIndex, kind: str, name: str) -> set[str]:
-    """Return the keys that a generator, a SealedSecret or a similar source gives to a resource."""
-    rows = [row for row in profiles.rows("references", "generated") if row["is"] == kind]
-    keys: set[str] = set()
-    for source in index.restrict_to_files_with_words({name}).manifests:
-        for row in rows:
-            for path, generated_name in source.values_matching_rule(row):
-                if generated_name == name:
-                    keys.update(_keys_of_source(source, row, enclosing_named_item(path)))
-    return keys
+def generating_sources(
+    index: ReferenceIndex, configs: Set[Config]
+) -> dict[Config, list[KeySource]]:
+    """Return the sources of those configs that a generator or a controller creates."""
+    if not configs:
+        return {}
+    mentioning = index.restrict_to_files_with_words({config.name for config in configs})
+    sources = defaultdict(list)
+    for config, source in (*_generators(index, configs), *_controlled(mentioning, configs)):
+        sources[config].append(source)
+    return dict(sources)
 
 
-def _keys_of_source(source: Manifest, row: profiles.Row, generator: Path) -> Iterator[str]:
-    """generator: its path, if the source has several, as a kustomization does."""
-    yield from row.get("always_has", ())
-    for field in row.get("keys_at", ()):
-        for path, value in find_fields(source.data, field):
-            if path[: len(generator)] == generator:
-                entries = value if isinstance(value, dict) else [value]
-                # kustomize's entries are `KEY=value`, `KEY=path` or a path.
-                yield from (str(entry).partition("=")[0].rpartition("/")[2] for entry in entries)
+def _generators(index: ReferenceIndex, configs: Set[Config]) -> Iterator[tuple[Config, KeySource]]:
+    for kind, field in _GENERATORS.items():
+        for kustomization in kustomizations_in(index, field):
+            for entry in field_values(kustomization.data, f"{field}.*"):
+                config = Config(kind, str(value_at_path(entry, "name")))
+                if config in configs:
+                    data = generated_data(entry, kustomization.folder, index.text)
+                    yield config, KeySource(index.documents(kustomization.path)[0], data.keys())
+
+
+def _controlled(index: ReferenceIndex, configs: Set[Config]) -> Iterator[tuple[Config, KeySource]]:
+    rows = profiles.rows("references", "generated")
+    for row in (row for row in rows if "keys_at" in row or "always_has" in row):
+        for source in index.manifests:
+            named = {Config(row["is"], str(name)) for _, name in source.values_matching_rule(row)}
+            for config in sorted(named & configs):
+                keys = set(row.get("always_has", ()))
+                for value in field_values(source.data, *row.get("keys_at", ())):
+                    keys.update(map(str, value if isinstance(value, dict) else [value]))
+                yield config, KeySource(source, keys)
 
 
 def _documents(index: ReferenceIndex, path: str) -> list[Manifest]:

@@ -195,6 +195,13 @@ def changes_deleted_config(ctx: CheckContext) -> bool:
     return any("Secret" in text or "ConfigMap" in text for text in texts)
 
 
+def may_change_replaced_config(ctx: CheckContext) -> bool:
+    """Require a change to a deleted ConfigMap or Secret, or a new key and an edited workload."""
+    if changes_deleted_config(ctx):
+        return True
+    return bool(ctx.configs_with_new_keys) and _has_edits_beside(ctx, "containers")
+
+
 def restructures_user_of_secrets(ctx: CheckContext) -> bool:
     """Require a resource that mentions a Secret, and changed in more than labels and images."""
     return any("secret" in new.text.lower() for _, new in ctx.restructured_resources)

@@ -17,8 +17,9 @@ from typing import Final
 
 from pkgupdate.package.checks.absent_configs import new_keys_of_absent_configs
 from pkgupdate.package.checks.config_sources import (
+    Config,
     added_secret_keys,
-    generated_keys,
+    generating_sources,
     secret_definitions,
     secrets_named,
 )
@@ -105,10 +106,12 @@ def _unknown_outside_keys(ctx: CheckContext, name: str, keys: Set[str]) -> Set[s
     if not any(reference.name == name for reference in uses):
         return set()
     # A pod that runs with a key shows that it exists.
-    unknown = keys - _required_keys(workloads)[name]
+    unknown = set(keys) - _required_keys(workloads)[name]
     if any(detector is new_keys_of_absent_configs for detector, _ in ctx.reported):
         unknown -= added_secret_keys(ctx).get(name, set())
-    return unknown - generated_keys(ctx.result, _SECRET, name)
+    secret = Config(_SECRET, name)
+    sources = generating_sources(ctx.result, {secret}).get(secret, [])
+    return unknown.difference(*(source.keys for source in sources))
 
 
 def _may_read_secrets(manifest: Manifest) -> bool:

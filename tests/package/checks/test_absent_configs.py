@@ -21,7 +21,7 @@ spec:
     - secretRef: {name: db}
 """
 WITH_KEY = f"{SECRET}  user: app\n"
-MESSAGE = "upstream adds `user` to the Secret `db`, which this copy lacks"
+MESSAGE = "upstream adds `user` to the Secret `db`, which you deleted but still use"
 
 
 @pytest.mark.parametrize(
@@ -123,7 +123,8 @@ def test_the_warning_names_the_replacement_at_its_definition():
     (warning,) = update(local | {"web.yaml": pod(("Secret", "shop"))}).warnings
     assert (warning.check, warning.file) == ("moved-value", "own.yaml")
     assert warning.message == (
-        "upstream adds `TLS` to the ConfigMap `web-config`, which the Secret `shop` replaces"
+        "upstream adds `TLS` to the ConfigMap `web-config`, "
+        "which you may have replaced with the Secret `shop`"
     )
 
 
@@ -132,7 +133,9 @@ def test_the_warning_names_the_replacement_at_its_definition():
     [
         pytest.param({}, id="user-deleted-too"),
         pytest.param({"web.yaml": pod(through="settings")}, id="volume-deleted"),
-        pytest.param({"web.yaml": pod(("Secret", "tls"), through="certs")}, id="another-volume"),
+        pytest.param(
+            {"web.yaml": f"{pod()}  imagePullSecrets: [{{name: registry}}]\n"}, id="pull-secret"
+        ),
         pytest.param(
             {"job.yaml": pod(("Secret", "tls"), through="settings", name="backup")},
             id="another-workload",
@@ -148,3 +151,65 @@ def test_upstreams_other_workload_in_the_file_is_no_renamed_user():
     both = f"{pod(('ConfigMap', 'web-config'), through='settings')}---\n{backup}"
     result = update({"web.yaml": backup}, through="settings", others={"web.yaml": both})
     assert not result.warnings
+
+
+def files_and_checks(result):
+    return sorted((warning.file, warning.check) for warning in result.warnings)
+
+
+def test_a_generator_needs_no_reference_since_a_program_may_read_it_through_the_api():
+    local = provided("generator", "ConfigMap", "web-config", OWN_SETTINGS) | {"web.yaml": pod()}
+    result = update(local, others={"web.yaml": pod()})
+    assert files_and_checks(result) == [("kustomization.yaml", "dangling-reference")]
+
+
+def test_each_generator_needs_the_key_and_may_have_it_in_a_file():
+    generator = "configMapGenerator:\n- name: web-config\n  envs: [web.env]\n"
+    local = {"web.yaml": pod(("ConfigMap", "web-config"))}
+    local |= {"dev/kustomization.yaml": generator, "dev/web.env": "LEVEL=all\nTLS=off\n"}
+    local |= {"prod/kustomization.yaml": generator, "prod/web.env": "LEVEL=quiet\n"}
+    assert files_and_checks(update(local)) == [("prod/kustomization.yaml", "dangling-reference")]
+
+
+def test_upstreams_own_generator_is_not_reported():
+    example = {"example/kustomization.yaml": "configMapGenerator:\n- name: web-config\n"}
+    assert not update(example, others=example).warnings
+
+
+def test_each_workloads_replacement_needs_the_key():
+    local = {
+        "web.yaml": pod(("Secret", "shop")),
+        "shop.yaml": config("Secret", "shop", OWN_SETTINGS | {"TLS": "off"}),
+        "worker.yaml": pod(("Secret", "jobs"), name="worker"),
+        "jobs.yaml": config("Secret", "jobs", OWN_SETTINGS),
+    }
+    others = {"worker.yaml": pod(("ConfigMap", "web-config"), name="worker")}
+    assert files_and_checks(update(local, others=others)) == [("jobs.yaml", "moved-value")]
+
+
+@pytest.mark.parametrize(
+    "local",
+    [
+        pytest.param({"web.yaml": pod(("Secret", "shop"), through="shop")}, id="renamed-volume"),
+        pytest.param(
+            {"web.yaml": pod(("Secret", "shop")).replace("kind: Pod", "kind: Sandbox")},
+            id="another-kind",
+        ),
+        pytest.param(
+            {
+                "web.yaml": pod(("Secret", "shop")),
+                "config.yaml": config("ConfigMap", "web-config", SETTINGS),
+            },
+            id="kept-but-unused",
+        ),
+    ],
+)
+def test_a_replacement_is_found_among_other_edits(local):
+    assert ("web.yaml", "moved-value") in files_and_checks(update(local, through="settings"))
+
+
+def test_a_key_that_nothing_reads_needs_no_review():
+    variable = "    env:\n    - name: LEVEL\n      valueFrom:\n"
+    variable += "        configMapKeyRef: {name: web-config, key: LEVEL}\n"
+    workload = {"web.yaml": POD.partition("    envFrom")[0] + variable}
+    assert not update(workload, others=workload).warnings

@@ -167,7 +167,7 @@ def test_key_of_a_deleted_secret_is_reported_once():
     original = {"web.yaml": workload(PASSWORD), "db.yaml": secret("password")}
     upstream = {"web.yaml": workload(PASSWORD, SALT), "db.yaml": secret("password", "salt")}
     assert messages(original, upstream, {"web.yaml": workload(PASSWORD)}) == [
-        "upstream adds `salt` to the Secret `db`, which this copy lacks"
+        "upstream adds `salt` to the Secret `db`, which you deleted but still use"
     ]
 
 
