@@ -18,6 +18,7 @@ from typing import Final
 from pkgupdate.package.checks.config_sources import (
     KINDS,
     Config,
+    KeySource,
     generating_sources,
     secret_definitions,
 )
@@ -34,35 +35,52 @@ _POD_INPUTS: Final = frozenset({"envFrom", "volumes"})
 def new_keys_of_absent_configs(ctx: CheckContext) -> Iterator[Finding]:
     """Report at each of the team's generators, or else at the first resource that reads a key."""
     added = {c: keys for c, keys in _added_keys(ctx).items() if _is_absent(ctx, c)}
-    generators = generating_sources(ctx.result, added.keys())
-    upstreams = generating_sources(ctx.original, generators.keys())
+    generators = _own_generators(ctx, added.keys())
     for config, sources in generators.items():
-        upstreams_files = {source.manifest.file for source in upstreams.get(config, ())}
         for source, keys in sources:
-            missing = added[config] - keys
-            if missing and source.file not in upstreams_files:
+            if missing := added[config] - keys:
                 message = f"{_addition(missing, config)}, which you generate here instead"
                 yield Finding(place_of(source), message, hint=_HINT.format(f"your {config.kind}"))
     unprovided = {config: keys for config, keys in added.items() if config not in generators}
     yield from _keys_read_from_outside(ctx, unprovided)
 
 
+def _own_generators(ctx: CheckContext, configs: Set[Config]) -> dict[Config, list[KeySource]]:
+    """Upstream's may be examples, which say nothing about where the team keeps a config."""
+    generators = generating_sources(ctx.result, configs)
+    upstreams = generating_sources(ctx.original, generators.keys())
+    own = {}
+    for config, sources in generators.items():
+        upstreams_files = {source.manifest.file for source in upstreams.get(config, ())}
+        if own_sources := [s for s in sources if s.manifest.file not in upstreams_files]:
+            own[config] = own_sources
+    return own
+
+
 def _keys_read_from_outside(
     ctx: CheckContext, added: Mapping[Config, Set[str]]
 ) -> Iterator[Finding]:
+    used_before = {config for _, config, _ in _uses(ctx.local, added.keys())}
     reported = set()
-    for user in _possible_users(ctx.result, added.keys()):
-        if (new_dangling_references, user.file) in ctx.reported:
+    for user, config, key in _uses(ctx.result, added.keys()):
+        if config not in used_before and (new_dangling_references, user.file) in ctx.reported:
             continue
+        # Whoever keeps a Secret does not see upstream's file, and others may read it too.
+        is_needed = not key or key in added[config] or config.kind == "Secret"
+        if is_needed and config not in reported:
+            reported.add(config)
+            message = f"{_addition(added[config], config)}, which you deleted but still use"
+            where = f"the {config.kind}, wherever you keep it"
+            yield Finding(place_of(user), message, hint=_HINT.format(where))
+
+
+def _uses(index: ReferenceIndex, configs: Set[Config]) -> Iterator[tuple[Manifest, Config, str]]:
+    """Yield each user of a config with the key that it reads, which is empty for all keys."""
+    for user in _possible_users(index, configs):
         for reference in _reads(user):
             config = Config(reference.kind, reference.name)
-            keys = added.get(config, set())
-            read_keys = keys & {reference.key} if reference.key else keys
-            if read_keys and config not in reported:
-                reported.add(config)
-                message = f"{_addition(keys, config)}, which you deleted but still use"
-                where = f"the {config.kind}, wherever you keep it"
-                yield Finding(place_of(user), message, hint=_HINT.format(where))
+            if config in configs:
+                yield user, config, reference.key
 
 
 def new_keys_of_replaced_configs(ctx: CheckContext) -> Iterator[Finding]:

@@ -6,6 +6,7 @@ from itertools import product
 import pytest
 import yaml
 
+from pkgupdate.merge.policy import Policy, Target
 from tests.package.support import after, merge, resource
 
 SECRET = "apiVersion: v1\nkind: Secret\nmetadata:\n  name: db\nstringData:\n  password: old\n"
@@ -80,11 +81,11 @@ def provided(how, kind, name, settings):
     return {}
 
 
-def update(local, kind="ConfigMap", through="envFrom", others=()):
+def update(local, kind="ConfigMap", through="envFrom", others=(), policy=None):
     original = {"web.yaml": pod((kind, "web-config"), through=through), **dict(others)}
     original["config.yaml"] = config(kind, "web-config", SETTINGS)
     new_config = config(kind, "web-config", SETTINGS | {"TLS": "strict"})
-    return merge(original, original | {"config.yaml": new_config}, local)
+    return merge(original, original | {"config.yaml": new_config}, local, policy)
 
 
 KINDS = ["ConfigMap", "Secret"]
@@ -213,3 +214,53 @@ def test_a_key_that_nothing_reads_needs_no_review():
     variable += "        configMapKeyRef: {name: web-config, key: LEVEL}\n"
     workload = {"web.yaml": POD.partition("    envFrom")[0] + variable}
     assert not update(workload, others=workload).warnings
+
+
+EXAMPLE = {"example/kustomization.yaml": "secretGenerator:\n- name: db\n  literals: [password=a]\n"}
+ONE_KEY = POD.partition("    envFrom")[0]
+ONE_KEY += "    env:\n    - {name: A, valueFrom: {secretKeyRef: {name: db, key: password}}}\n"
+ACCOUNT = {"account.yaml": resource("robot", "", kind="ServiceAccount")}
+
+
+@pytest.mark.parametrize(
+    ("kept", "deleted", "changed"),
+    [
+        pytest.param({"web.yaml": POD} | EXAMPLE, {}, {}, id="upstream-also-has-a-generator"),
+        pytest.param({"web.yaml": ONE_KEY}, {}, {}, id="only-another-key-is-required"),
+        pytest.param(
+            {"web.yaml": POD},
+            ACCOUNT,
+            {"web.yaml": f"{POD}  serviceAccountName: robot\n"},
+            id="another-reference-dangles",
+        ),
+    ],
+)
+def test_a_new_key_of_an_outside_secret_is_still_named(kept, deleted, changed):
+    original = kept | deleted | {"db.yaml": SECRET}
+    result = merge(original, original | changed | {"db.yaml": WITH_KEY}, kept)
+    assert MESSAGE in [warning.message for warning in result.warnings]
+
+
+def test_a_new_reference_to_a_deleted_config_is_reported_once():
+    original = {"db.yaml": SECRET}
+    (warning,) = merge(original, {"db.yaml": WITH_KEY, "web.yaml": POD}, {}).warnings
+    assert warning.message == "references Secret `db`, which was removed or renamed locally"
+
+
+def test_a_key_that_the_policy_withholds_from_a_renamed_config_needs_no_review():
+    renamed = config("ConfigMap", "shop", SETTINGS)
+    renamed = renamed.replace("metadata:", "metadata: # kpt-merge: /web-config")
+    local = {"config.yaml": renamed, "web.yaml": pod(("ConfigMap", "shop"))}
+    policy = Policy(protected=(Target("ConfigMap/shop", ()),))
+    result = update(local, policy=policy)
+    assert b"TLS" not in after(local, result)["config.yaml"].content
+    assert not result.warnings
+
+
+def test_a_warning_about_the_replaced_workload_does_not_hide_the_new_key():
+    old = POD + "    image: web:1\n"
+    original = {"web.yaml": old, "db.yaml": SECRET}
+    upstream = {"web.yaml": old.replace("web:1", "web:2"), "db.yaml": WITH_KEY}
+    result = merge(original, upstream, {"web.yaml": old.replace("kind: Pod", "kind: Job")})
+    assert {warning.check for warning in result.warnings} >= {"possible-rename"}
+    assert MESSAGE in [warning.message for warning in result.warnings]
