@@ -15,6 +15,7 @@ from pkgupdate.builds.resources import source_resources
 from pkgupdate.builds.usage import RepositoryFile
 from pkgupdate.document.encoding import decode_lenient
 from pkgupdate.document.kubernetes_values import kubernetes_data
+from pkgupdate.package.model.generators import GENERATOR_FIELDS
 from pkgupdate.package.model.kustomization import (
     Kustomization,
     PathReference,
@@ -33,7 +34,6 @@ _KEPT_OF_NEIGHBOUR: Final = (
     *_RESOURCE_LISTS,
 )
 """The other fields may need the resources that are left out."""
-_GENERATORS: Final = {"ConfigMap": "configMapGenerator", "Secret": "secretGenerator"}
 _Name = tuple[str, str]
 """A resource's kind, which is empty if it is unknown, and its name."""
 
@@ -73,7 +73,7 @@ def _names_in_file(content: bytes) -> set[_Name]:
 
 def _assigned_names(data: Any) -> Iterator[_Name]:
     """Yield the names that a kustomization or a JSON patch gives to resources."""
-    for kind, field in _GENERATORS.items():
+    for kind, field in GENERATOR_FIELDS.items():
         yield from ((kind, str(name)) for name in field_values(data, f"{field}.*.name"))
     for patch in Kustomization("", data).patches():
         for document in split_manifests("", patch.text):

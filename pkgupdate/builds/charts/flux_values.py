@@ -12,12 +12,12 @@ from pkgupdate.builds.charts.value_layers import Form, Layer, unknown_layer
 from pkgupdate.builds.deployers.deployer import folder_in_repository, nearest_to
 from pkgupdate.builds.search.located_data import embedded_documents
 from pkgupdate.builds.search.team_files import TeamFiles
+from pkgupdate.package.model.generators import GENERATOR_FIELDS
 from pkgupdate.references.fields import field_values, value_at_path
 from pkgupdate.references.files import join_path
 from pkgupdate.references.index import Manifest
 
 _PATCH_LISTS: Final = ("patches.*", "patchesStrategicMerge.*", "spec.patches.*")
-_GENERATORS: Final = {"ConfigMap": "configMapGenerator", "Secret": "secretGenerator"}
 
 
 class VersionWait(NamedTuple):
@@ -201,8 +201,8 @@ class FluxValues:
                 continue
             if _is(data, kind, name) and _may_be_same(namespace, its_namespace):
                 yield from _written_values(file, data, key)
-            elif kind in _GENERATORS:
-                for generator in field_values(data, f"{_GENERATORS[kind]}.*"):
+            elif kind in GENERATOR_FIELDS:
+                for generator in field_values(data, f"{GENERATOR_FIELDS[kind]}.*"):
                     target = data.get("namespace") or value_at_path(generator, "namespace")
                     if value_at_path(generator, "name") == name and _may_be_same(namespace, target):
                         yield from _generated_values(file, generator, key)

@@ -16,15 +16,16 @@ from itertools import chain
 from typing import Final
 
 from pkgupdate.package.checks.config_sources import (
-    KINDS,
     Config,
     KeySource,
+    added_keys,
+    config_reads,
     generating_sources,
     secret_definitions,
 )
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.checks.dangling_names import data_keys, new_dangling_references
-from pkgupdate.references.index import Manifest, Reference, ReferenceIndex, references_to_kinds
+from pkgupdate.references.index import Manifest, ReferenceIndex
 from pkgupdate.util.listing import abbreviate_names
 
 _HINT: Final = "Make the same addition in {}, unless you do not need it."
@@ -34,7 +35,7 @@ _POD_INPUTS: Final = frozenset({"envFrom", "volumes"})
 
 def new_keys_of_absent_configs(ctx: CheckContext) -> Iterator[Finding]:
     """Report at each of the team's generators, or else at the first resource that reads a key."""
-    added = {c: keys for c, keys in _added_keys(ctx).items() if _is_absent(ctx, c)}
+    added = {c: keys for c, keys in added_keys(ctx).items() if _is_absent(ctx, c)}
     generators = _own_generators(ctx, added.keys())
     for config, sources in generators.items():
         for source, keys in sources:
@@ -77,7 +78,7 @@ def _keys_read_from_outside(
 def _uses(index: ReferenceIndex, configs: Set[Config]) -> Iterator[tuple[Manifest, Config, str]]:
     """Yield each user of a config with the key that it reads, which is empty for all keys."""
     for user in _possible_users(index, configs):
-        for reference in _reads(user):
+        for reference in config_reads(user):
             config = Config(reference.kind, reference.name)
             if config in configs:
                 yield user, config, reference.key
@@ -85,7 +86,7 @@ def _uses(index: ReferenceIndex, configs: Set[Config]) -> Iterator[tuple[Manifes
 
 def new_keys_of_replaced_configs(ctx: CheckContext) -> Iterator[Finding]:
     """Report at the replacement, or at its user if there are several, or it has no manifest."""
-    added = _added_keys(ctx)
+    added = added_keys(ctx)
     replacements = list(_replacements(ctx, added.keys()))
     own_configs = set(chain.from_iterable(news for _, news, _ in replacements))
     generators = generating_sources(ctx.result, own_configs)
@@ -100,17 +101,6 @@ def new_keys_of_replaced_configs(ctx: CheckContext) -> Iterator[Finding]:
             message = f"{_addition(missing, old)}, which you may have replaced with {names}"
             place = place_of(definitions[0] if len(news) == len(definitions) == 1 else user)
             yield Finding(place, message, hint=_HINT.format(names))
-
-
-def _added_keys(ctx: CheckContext) -> dict[Config, set[str]]:
-    changed = ctx.upstream.for_files(ctx.files_changed_upstream).manifests
-    added = {}
-    for config in sorted({Config(m.kind, m.name) for m in changed if m.kind in KINDS}):
-        before, after = (side.find_by_name(*config) for side in (ctx.original, ctx.upstream))
-        is_changed = [old.text for old in before] != [new.text for new in after]
-        if before and is_changed and (keys := data_keys(after) - data_keys(before)):
-            added[config] = keys
-    return added
 
 
 def _is_absent(ctx: CheckContext, config: Config) -> bool:
@@ -164,16 +154,9 @@ def _possible_users(index: ReferenceIndex, configs: Set[Config]) -> list[Manifes
     return [manifest for manifest in mentioning.manifests if not manifest.holds_arbitrary_data]
 
 
-def _reads(user: Manifest) -> list[Reference]:
-    """Return the references to single keys, and those that take all keys."""
-    references = list(references_to_kinds(user, KINDS))
-    with_keys = {reference.path for reference in references if reference.key}
-    return [r for r in references if r.key or r.path not in with_keys]
-
-
 def _pod_inputs(workload: Manifest) -> set[Config]:
     """Return the configs of which a workload's containers get all keys."""
-    whole = (reference for reference in _reads(workload) if not reference.key)
+    whole = (reference for reference in config_reads(workload) if not reference.key)
     return {Config(r.kind, r.name) for r in whole if not _POD_INPUTS.isdisjoint(r.path)}
 
 

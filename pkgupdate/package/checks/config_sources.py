@@ -1,4 +1,4 @@
-"""Find what defines a Secret or ConfigMap in a package, and which keys it has."""
+"""Find what defines a Secret or ConfigMap in a package, and which keys it has or a user reads."""
 
 from collections import defaultdict
 from collections.abc import Iterator, Set
@@ -7,15 +7,14 @@ from typing import Final, NamedTuple
 from pkgupdate import profiles
 from pkgupdate.package.checks.context import CheckContext
 from pkgupdate.package.checks.dangling_names import data_keys
-from pkgupdate.package.model.generators import generated_data
+from pkgupdate.package.model.generators import GENERATOR_FIELDS, generated_data
 from pkgupdate.package.model.kustomization import kustomizations_in
 from pkgupdate.references.fields import field_values, value_at_path
-from pkgupdate.references.index import Manifest, ReferenceIndex
+from pkgupdate.references.index import Manifest, Reference, ReferenceIndex, references_to_kinds
 from pkgupdate.secrets.encryption import mentions_ciphertext
 
 _SECRET: Final = "Secret"
-_GENERATORS: Final = {"ConfigMap": "configMapGenerator", _SECRET: "secretGenerator"}
-KINDS: Final = tuple(_GENERATORS)
+KINDS: Final = tuple(GENERATOR_FIELDS)
 
 
 class Config(NamedTuple):
@@ -35,10 +34,23 @@ class KeySource(NamedTuple):
     keys: Set[str]
 
 
-def added_secret_keys(ctx: CheckContext) -> dict[str, set[str]]:
-    """Return the keys that upstream adds to its Secrets, by the name of the Secret."""
-    old, new = (_keys_by_name(index) for index in (ctx.original, ctx.upstream))
-    return {name: keys for name in old.keys() & new.keys() if (keys := new[name] - old[name])}
+def added_keys(ctx: CheckContext) -> dict[Config, set[str]]:
+    """Return the keys that upstream adds to its ConfigMaps and Secrets, in sorted order."""
+    changed = ctx.upstream.for_files(ctx.files_changed_upstream).manifests
+    added = {}
+    for config in sorted({Config(m.kind, m.name) for m in changed if m.kind in KINDS}):
+        before, after = (side.find_by_name(*config) for side in (ctx.original, ctx.upstream))
+        is_changed = [old.text for old in before] != [new.text for new in after]
+        if before and is_changed and (keys := data_keys(after) - data_keys(before)):
+            added[config] = keys
+    return added
+
+
+def config_reads(user: Manifest) -> list[Reference]:
+    """Return the references to single keys, and those that take all keys."""
+    references = list(references_to_kinds(user, KINDS))
+    with_keys = {reference.path for reference in references if reference.key}
+    return [r for r in references if r.key or r.path not in with_keys]
 
 
 def secret_definitions(ctx: CheckContext, name: str) -> list[Manifest]:
@@ -72,7 +84,7 @@ def generating_sources(
 
 
 def _generators(index: ReferenceIndex, configs: Set[Config]) -> Iterator[tuple[Config, KeySource]]:
-    for kind, field in _GENERATORS.items():
+    for kind, field in GENERATOR_FIELDS.items():
         for kustomization in kustomizations_in(index, field):
             for entry in field_values(kustomization.data, f"{field}.*"):
                 config = Config(kind, str(value_at_path(entry, "name")))
@@ -95,10 +107,3 @@ def _controlled(index: ReferenceIndex, configs: Set[Config]) -> Iterator[tuple[C
 
 def _documents(index: ReferenceIndex, path: str) -> list[Manifest]:
     return [manifest for manifest in index.documents(path) if not manifest.part.is_empty]
-
-
-def _keys_by_name(index: ReferenceIndex) -> dict[str, set[str]]:
-    keys: dict[str, set[str]] = {}
-    for secret in (manifest for manifest in index.manifests if manifest.kind == _SECRET):
-        keys.setdefault(secret.name, set()).update(data_keys([secret]))
-    return keys

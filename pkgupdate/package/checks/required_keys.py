@@ -18,7 +18,8 @@ from typing import Final
 from pkgupdate.package.checks.absent_configs import new_keys_of_absent_configs
 from pkgupdate.package.checks.config_sources import (
     Config,
-    added_secret_keys,
+    added_keys,
+    config_reads,
     generating_sources,
     secret_definitions,
     secrets_named,
@@ -72,7 +73,9 @@ def _report_missing(
 
 def new_keys_of_encrypted_secrets(ctx: CheckContext) -> Iterator[Finding]:
     """Report upstream's new keys if a workload takes all keys, as with `envFrom` or a volume."""
-    for name, keys in sorted(added_secret_keys(ctx).items()):
+    for (kind, name), keys in added_keys(ctx).items():
+        if kind != _SECRET:
+            continue
         secrets = secret_definitions(ctx, name)
         missing = keys - data_keys(secrets)
         if not missing or not any(is_encrypted(secret.text) for secret in secrets):
@@ -88,9 +91,8 @@ def new_keys_of_encrypted_secrets(ctx: CheckContext) -> Iterator[Finding]:
 
 
 def _takes_all_keys(workload: Manifest, name: str) -> bool:
-    references = [reference for reference in secret_references(workload) if reference.name == name]
-    with_keys = {reference.path for reference in references if reference.key}
-    return any(reference.path not in with_keys for reference in references)
+    whole = (reference for reference in config_reads(workload) if not reference.key)
+    return any((reference.kind, reference.name) == (_SECRET, name) for reference in whole)
 
 
 def _listed(keys: Set[str]) -> str:
@@ -107,9 +109,9 @@ def _unknown_outside_keys(ctx: CheckContext, name: str, keys: Set[str]) -> Set[s
         return set()
     # A pod that runs with a key shows that it exists.
     unknown = set(keys) - _required_keys(workloads)[name]
-    if any(detector is new_keys_of_absent_configs for detector, _ in ctx.reported):
-        unknown -= added_secret_keys(ctx).get(name, set())
     secret = Config(_SECRET, name)
+    if any(detector is new_keys_of_absent_configs for detector, _ in ctx.reported):
+        unknown -= added_keys(ctx).get(secret, set())
     sources = generating_sources(ctx.result, {secret}).get(secret, [])
     return unknown.difference(*(source.keys for source in sources))
 

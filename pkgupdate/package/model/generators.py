@@ -2,11 +2,13 @@
 
 import posixpath
 from collections.abc import Callable
-from typing import Any
+from typing import Any, Final
 
 from pkgupdate.references.fields import field_values
 from pkgupdate.references.files import join_path
 from pkgupdate.util.lines import plain_lines
+
+GENERATOR_FIELDS: Final = {"ConfigMap": "configMapGenerator", "Secret": "secretGenerator"}
 
 
 def generated_data(entry: Any, folder: str, read: Callable[[str], str]) -> dict[str, str]:
